@@ -527,6 +527,9 @@
               <signaturesFiles>
                 <signaturesFile>${maven.multiModuleProjectDirectory}/.mvn/forbidden-everywhere.txt</signaturesFile>
               </signaturesFiles>
+              <excludes>
+                <exclude>io/tidemark/sinks/InTurn.class</exclude>
+              </excludes>
             </configuration>
           </execution>
           <execution>

@@ -1,5 +1,7 @@
 package io.tidemark.sinks;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
 import java.util.Arrays;
@@ -112,9 +114,9 @@ public final class ConditionTrial {
     /** Checks that no later put replaces the object, neither a whole upload nor one in parts. */
     private Mono<Void> later(ObjectName name, PutKind first, int writer) {
         return Flux.fromStream(Stream.of(PutKind.values()))
-                .concatMap(kind -> put(name, kind, LATER + kind.ordinal())
+                .transform(inTurn(kind -> put(name, kind, LATER + kind.ordinal())
                         .filter(outcome -> outcome == PutOutcome.CREATED)
-                        .flatMap(again -> Mono.<Void>error(unsuitable(kind, "a second put of one name went through"))))
+                        .flatMap(again -> Mono.<Void>error(unsuitable(kind, "a second put of one name went through")))))
                 .then(Mono.defer(() -> writer(name)))
                 .flatMap(now -> now == writer
                         ? Mono.empty()

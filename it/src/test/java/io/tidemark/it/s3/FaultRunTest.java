@@ -1,5 +1,6 @@
 package io.tidemark.it.s3;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.s3.commands.BucketCommands;
@@ -178,7 +179,7 @@ final class FaultRunTest {
                 .filter(name ->
                         !name.equals(ObjectNames.MARKER) && !name.value().startsWith(ObjectNames.KEYS))
                 .filter(name -> !OF_A_KILLED_PUT.matcher(name.value()).matches())
-                .concatMap(name -> repository.objects().verified(name).thenReturn(name.value()), 1)
+                .transform(inTurn(name -> repository.objects().verified(name).thenReturn(name.value()), 1))
                 .collectList());
 
         assertThat(names).noneMatch(name -> name.contains(".again.") || name.contains("/rival/"));

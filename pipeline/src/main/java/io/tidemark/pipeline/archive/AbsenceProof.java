@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -138,13 +140,13 @@ final class AbsenceProof {
                 .filter(name -> historyOf(name)
                         .filter(found -> found.compareTo(timeline) > 0)
                         .isPresent())
-                .concatMap(
+                .transform(inTurn(
                         name -> history(name)
                                 .filter(history -> history.endOf(timeline)
                                         .filter(end -> !end.isBefore(from))
                                         .isPresent())
                                 .map(history -> "a timeline that left this one later is there: " + name),
-                        1)
+                        1))
                 .next();
     }
 

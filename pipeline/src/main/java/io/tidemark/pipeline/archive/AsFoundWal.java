@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -127,7 +129,7 @@ final class AsFoundWal implements AutoCloseable {
     Mono<AsFoundSegment> agreed(Flux<CatalogName> names, Extent extent) {
         return Mono.defer(() -> {
             PassedOver passedOver = new PassedOver();
-            return names.concatMap(name -> passedOver.unless(name.objectName(), found(name)), 1)
+            return names.transform(inTurn(name -> passedOver.unless(name.objectName(), found(name)), 1))
                     .filter(found -> found.extent() == extent)
                     .collectList()
                     .flatMap(found -> found.size() < 2
@@ -140,9 +142,9 @@ final class AsFoundWal implements AutoCloseable {
 
     private Mono<AsFoundSegment> compared(List<AsFoundSegment> found, PassedOver passedOver) {
         return Flux.fromIterable(found)
-                .concatMap(
+                .transform(inTurn(
                         one -> passedOver.unless(one.objectName(), sha256(one).map(sha256 -> new Opened(one, sha256))),
-                        1)
+                        1))
                 .collectList()
                 .flatMap(opened -> Mono.justOrEmpty(only(opened)));
     }

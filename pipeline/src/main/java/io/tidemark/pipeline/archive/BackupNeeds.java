@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -44,11 +46,11 @@ final class BackupNeeds {
                 .filter(name -> ObjectNames.parse(name)
                         .filter(parsed -> parsed instanceof CatalogName.Manifest)
                         .isPresent())
-                .concatMap(
+                .transform(inTurn(
                         name -> header(name)
                                 .filter(header -> needs(header, segment))
                                 .map(header -> name),
-                        1)
+                        1))
                 .next();
     }
 

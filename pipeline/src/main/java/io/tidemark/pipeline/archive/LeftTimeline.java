@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -93,8 +95,8 @@ final class LeftTimeline {
         StoredHistories stored = new StoredHistories(repository, origin.system());
         return Flux.fromIterable(local.after(own.timeline()))
                 .concatWith(Flux.range(1, MOST_ASKED)
-                        .concatMap(
-                                next -> stored.of(TimelineId.of(own.timeline().number() + next)), 1));
+                        .transform(inTurn(
+                                next -> stored.of(TimelineId.of(own.timeline().number() + next)), 1)));
     }
 
     /**

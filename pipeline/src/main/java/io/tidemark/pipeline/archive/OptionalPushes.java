@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
@@ -76,7 +78,7 @@ final class OptionalPushes {
                 // A repository that hangs is remembered before its push is cancelled: Reactor gives the thread of a
                 // cancelled task to the next task, although a system call may hold that thread for ever.
                 .takeUntilOther(enough.then(Mono.defer(() -> Flux.fromIterable(List.copyOf(unfinished.values()))
-                        .concatMap(repository -> away(ArchiveEvent.OPTIONAL_LAGS, file, repository, null))
+                        .transform(inTurn(repository -> away(ArchiveEvent.OPTIONAL_LAGS, file, repository, null)))
                         .then())));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
@@ -111,7 +113,7 @@ final class RepositorySearch {
                 origin.system(), request.file().timeline(), request.file().toString());
         AtomicReference<Throwable> damaged = new AtomicReference<>();
         return Flux.concat(Flux.just(normal), forms(ObjectNames.againPrefix(normal)), forms(rivals))
-                .concatMap(
+                .transform(inTurn(
                         name -> repository
                                 .objects()
                                 .facts(name)
@@ -121,7 +123,7 @@ final class RepositorySearch {
                                 .onErrorResume(
                                         RepositorySearch::isNoSoundObject,
                                         why -> Mono.fromRunnable(() -> damaged.set(why))),
-                        1)
+                        1))
                 .next()
                 .switchIfEmpty(Mono.fromSupplier(() -> missingOfBranch(sha256, damaged.get())));
     }
@@ -256,13 +258,13 @@ final class RepositorySearch {
     }
 
     private Flux<GoodCopy> goodCopies(Flux<ObjectName> names) {
-        return names.concatMap(
+        return names.transform(inTurn(
                 name -> repository
                         .objects()
                         .verified(name)
                         .map(facts -> new GoodCopy(name, facts.sha256()))
                         .onErrorResume(RepositorySearch::isNoSoundObject, damage -> Mono.empty()),
-                1);
+                1));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonPrimitive;
@@ -16,6 +18,7 @@ import io.tidemark.pipeline.backup.pack.NewPack;
 import io.tidemark.pipeline.backup.pack.Packing;
 import io.tidemark.pipeline.backup.pack.SortedEntry;
 import io.tidemark.pipeline.backup.pack.Spill;
+import io.tidemark.pipeline.backup.pack.Tally;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.ParentSearch;
@@ -47,6 +50,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -149,7 +153,7 @@ public final class BackupRun implements AutoCloseable {
     Mono<Void> store(BackedUpCluster origin, Flux<? extends Piece> pieces) {
         return chooseParent(origin)
                 .thenMany(packs(pieces))
-                .concatMap(pack -> upload(pack).then(intents.keep()), 0)
+                .transform(inTurn(pack -> upload(pack).then(intents.keep())))
                 .then(Mono.fromRunnable(detector::requireRightKeys));
     }
 
@@ -247,11 +251,16 @@ public final class BackupRun implements AutoCloseable {
 
     /** Packs as they become full: one is filled while the one before is uploaded. */
     private Flux<NewPack> packs(Flux<? extends Piece> pieces) {
-        return pieces.concatMap(detector::detect, 0)
-                .flatMapSequential(this::compress, settings.chunksInFlight(), 1)
+        Tally tally = new Tally();
+        return pieces.map(tally::<Piece>enter)
+                .transform(inTurn(piece -> detector.detect(piece.item()).map(piece::with)))
+                .flatMapSequential(piece -> compress(piece.item()).map(piece::with), settings.chunksInFlight(), 1)
                 .publishOn(parts.files(), 1)
-                .concatMapIterable(this::pack, 1)
-                .concatWith(Flux.defer(() -> Flux.fromIterable(packing.end())))
+                .concatMapIterable(piece -> pack(tally.leave(piece)), 1)
+                .concatWith(Flux.defer(() -> {
+                    tally.requireAll();
+                    return Flux.fromIterable(packing.end());
+                }))
                 .doOnDiscard(NewPack.class, NewPack::release);
     }
 
@@ -343,6 +352,11 @@ public final class BackupRun implements AutoCloseable {
         List<ManifestLine.Pack> all = new ArrayList<>(earlier.packs(packing.used()));
         all.addAll(packs);
         all.sort(Comparator.comparingInt(ManifestLine.Pack::number));
+        Set<Integer> missing = new TreeSet<>(packing.used());
+        all.forEach(pack -> missing.remove(pack.number()));
+        if (!missing.isEmpty()) {
+            throw Tally.disorder("files refer to the packs " + missing + ", which were not stored");
+        }
         return all;
     }
 

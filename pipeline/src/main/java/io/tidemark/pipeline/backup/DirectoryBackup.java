@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
@@ -109,14 +111,14 @@ public final class DirectoryBackup {
         return Flux.just(source.wal().first(), source.wal().last())
                 .distinct()
                 .filter(timeline -> !timeline.equals(TimelineId.FIRST))
-                .concatMap(timeline -> {
+                .transform(inTurn(timeline -> {
                     Path file = source.directory().wal().resolve(timeline + ".history");
                     return blocking(() -> Files.exists(file)
                                     ? Optional.of(ByteBuffer.wrap(Files.readAllBytes(file)))
                                     : Optional.<ByteBuffer>empty())
                             .flatMap(Mono::justOrEmpty)
                             .flatMap(content -> histories.put(set, timeline, content, file.toString()));
-                })
+                }))
                 .then();
     }
 

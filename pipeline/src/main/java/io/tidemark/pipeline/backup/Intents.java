@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -122,10 +124,10 @@ final class Intents {
             Intent end = said.renewed(now);
             last = end;
             return Flux.fromIterable(targets.remaining())
-                    .concatMap(target -> target.objects()
+                    .transform(inTurn(target -> target.objects()
                             .put(name(end), body(end, now))
                             .then()
-                            .onErrorComplete())
+                            .onErrorComplete()))
                     .then()
                     .timeout(PATIENCE, cpu)
                     .onErrorComplete();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.online.ConnectedSession;
@@ -299,10 +301,10 @@ public final class OnlineBackup {
                     reading.begun().start(),
                     reading.ended().stop());
             return Flux.fromIterable(run.targets().remaining())
-                    .concatMap(target -> own.requireIn(target)
+                    .transform(inTurn(target -> own.requireIn(target)
                             .onErrorResume(
                                     why -> target.requirement() == Requirement.OPTIONAL,
-                                    why -> Mono.fromRunnable(() -> run.targets().drop(target, why))))
+                                    why -> Mono.fromRunnable(() -> run.targets().drop(target, why)))))
                     .then();
         }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
@@ -101,11 +103,11 @@ public final class Systems {
             }
         }
         return Flux.fromIterable(prefixes)
-                .concatMap(prefix -> first(store, prefix)
+                .transform(inTurn(prefix -> first(store, prefix)
                         .flatMapMany(name -> system(name)
                                 .map(next ->
                                         Flux.concat(Mono.just(next), beyond(store, next.toString(), prefix.length())))
-                                .orElseGet(Flux::empty)));
+                                .orElseGet(Flux::empty))));
     }
 
     private static Mono<ObjectName> first(ObjectStore store, String prefix) {

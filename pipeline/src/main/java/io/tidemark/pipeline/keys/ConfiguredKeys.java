@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
@@ -104,7 +106,7 @@ public final class ConfiguredKeys {
     /** Returns the recipients for a new generation of the keyset. Reads the files of public keys. */
     public Mono<List<RecipientChoice>> recipients() {
         return Flux.fromIterable(settings.recipients())
-                .concatMap(this::recipient)
+                .transform(inTurn(this::recipient))
                 .collectList();
     }
 
@@ -115,7 +117,7 @@ public final class ConfiguredKeys {
     public Flux<WantedKey> create() {
         return Flux.fromIterable(settings.recipients())
                 .ofType(RecipientSettings.OfProvider.class)
-                .concatMap(
+                .transform(inTurn(
                         recipient -> {
                             KeySource source = source(recipient.provider());
                             KeyCreator creator = source.creator();
@@ -129,7 +131,7 @@ public final class ConfiguredKeys {
                                                     KeyReference.named(key),
                                                     wrapper(source, recipient)));
                         },
-                        1);
+                        1));
     }
 
     /**

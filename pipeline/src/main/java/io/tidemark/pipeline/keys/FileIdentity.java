@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.AuthenticationFailed;
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.SecretBytes;
@@ -62,10 +64,10 @@ public final class FileIdentity implements Identity {
                 .map(FileRecipient::check)
                 .distinct()
                 .take(MOST_RECIPIENTS)
-                .concatMap(
+                .transform(inTurn(
                         check -> provider.fetch(KeyReference.ONLY.withCheck(check))
                                 .onErrorResume(FileIdentity::isAnother, another -> Mono.empty()),
-                        1)
+                        1))
                 .next()
                 .switchIfEmpty(Mono.error(() ->
                         new KeyMismatch(description() + " holds none of the keys for which the generation was made")));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -29,12 +31,12 @@ public final class GenerationCopy {
     public Flux<Integer> run(ObjectStore to, int last) {
         return access.survey(from, marker)
                 .filter(status -> status.generation() != null && status.number() <= last)
-                .concatMap(
+                .transform(inTurn(
                         status -> GenerationStore.bytes(from, status.number())
                                 .flatMap(bytes -> GenerationStore.put(to, status.number(), bytes))
                                 .filter(outcome -> isNew(to, status.number(), outcome))
                                 .map(outcome -> status.number()),
-                        1);
+                        1));
     }
 
     private boolean isNew(ObjectStore to, int number, GenerationStore.Outcome outcome) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.KeysetContext;
 import io.tidemark.crypto.keyset.SealingKeyset;
@@ -32,7 +34,7 @@ public final class GenerationMaker {
         return Mono.defer(() -> {
                     KeysetContext context = new KeysetContext(cluster, number, keyset.commitment());
                     return Flux.fromIterable(recipients)
-                            .concatMap(choice -> choice.wrap(keyset, context))
+                            .transform(inTurn(choice -> choice.wrap(keyset, context)))
                             .collectList()
                             .map(wrapped -> new Generation(
                                     number,

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.RootMismatch;
@@ -111,14 +113,14 @@ final class GenerationReader {
     private Mono<Valid> open(Generation generation) {
         List<Throwable> failures = new ArrayList<>();
         return Flux.fromIterable(identities)
-                .concatMap(
+                .transform(inTurn(
                         identity -> identity.open(generation)
                                 .map(keyset -> checked(generation, keyset, identity))
                                 .onErrorResume(failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
                                 }),
-                        1)
+                        1))
                 .next()
                 .switchIfEmpty(Mono.defer(() -> Mono.error(verdict(generation.number(), failures))));
     }

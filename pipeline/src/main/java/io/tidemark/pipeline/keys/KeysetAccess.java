@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
@@ -111,7 +113,7 @@ public final class KeysetAccess {
         return numbers(store)
                 .flatMapIterable(numbers -> numbers)
                 .take(GenerationSearch.REACH)
-                .concatMap(number -> reader.read(number).map(reading -> status(number, reading)), 1);
+                .transform(inTurn(number -> reader.read(number).map(reading -> status(number, reading)), 1));
     }
 
     /** Returns the numbers of the generations that the repository lists, in ascending order. Other names are ignored. */

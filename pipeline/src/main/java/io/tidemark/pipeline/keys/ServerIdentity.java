@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.AuthenticationFailed;
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.keyset.CheckValue;
@@ -60,12 +62,12 @@ public final class ServerIdentity implements Identity {
         return Mono.defer(() -> {
             List<Throwable> failures = new ArrayList<>();
             return Flux.fromIterable(recipients)
-                    .concatMap(
+                    .transform(inTurn(
                             recipient -> open(recipient, generation).onErrorResume(failure -> {
                                 failures.add(failure);
                                 return Mono.empty();
                             }),
-                            1)
+                            1))
                     .next()
                     .switchIfEmpty(Mono.defer(() -> Mono.error(verdict(failures))));
         });

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -285,7 +287,7 @@ final class Restoration {
                 .filter(file -> plan.survey().isRestored(file) && which.test(file))
                 .flatMap(this::restoreFile, inFlight, inFlight)
                 .buffer(syncedTogether)
-                .concatMap(this::sync, 1)
+                .transform(inTurn(this::sync, 1))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
@@ -148,7 +150,8 @@ public final class Restore {
     /** Fails with the same damage, and names another backup in the hint if one can be restored instead. */
     private <T> Mono<T> otherBackup(RestoreRequest request, List<Offer> offers, Throwable damage) {
         Flux<RestoreSource> sources = Flux.fromIterable(offers)
-                .concatMap(offer -> offer.opening().onErrorResume(Restore::mayOtherDoBetter, e -> Mono.empty()));
+                .transform(
+                        inTurn(offer -> offer.opening().onErrorResume(Restore::mayOtherDoBetter, e -> Mono.empty())));
         return Mono.defer(() -> new OtherBackup(
                                 request,
                                 restoreCommand.configuration().get(),
@@ -172,12 +175,12 @@ public final class Restore {
         return Mono.defer(() -> {
                     List<Throwable> failures = new ArrayList<>();
                     return Flux.fromIterable(offers)
-                            .concatMap(offer -> offer.opening()
+                            .transform(inTurn(offer -> offer.opening()
                                     .flatMap(source -> new RestorePlanner(source, request, keys.origins()).draft())
                                     .onErrorResume(Restore::mayOtherDoBetter, failed -> {
                                         failures.add(failed);
                                         return Mono.empty();
-                                    }))
+                                    })))
                             .collectList()
                             .flatMap(drafts -> firstComplete(request, bestFirst(drafts), failures, before));
                 })
@@ -218,12 +221,12 @@ public final class Restore {
             @Nullable Unfinished before) {
         PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
         return Flux.fromIterable(drafts)
-                .concatMap(draft -> completion
+                .transform(inTurn(draft -> completion
                         .complete(draft, drafts, failures)
                         .onErrorResume(Restore::mayOtherDoBetter, failed -> {
                             failures.add(failed);
                             return Mono.empty();
-                        }))
+                        })))
                 .next()
                 .switchIfEmpty(Mono.error(() -> firstOf(failures)));
     }

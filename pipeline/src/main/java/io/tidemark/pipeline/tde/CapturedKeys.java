@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.CaptureName;
@@ -93,7 +95,7 @@ public final class CapturedKeys {
     private Mono<InternalKeys> kept(Node node, Predicate<CaptureName> which, Function<InternalKeys, InternalKeys> use) {
         return captures.keysOf(node)
                 .filter(which)
-                .concatMap(kept -> captures.keys(node, kept), 1)
+                .transform(inTurn(kept -> captures.keys(node, kept), 1))
                 .map(use)
                 // The keys of relations may have been available when those of WAL were not.
                 .filter(keys -> keys.wal().isOpen())
@@ -123,7 +125,7 @@ public final class CapturedKeys {
                         .collectList()
                         .flatMapIterable(CapturedKeys::newestFirst)
                         .take(MOST_EARLIER)
-                        .concatMap(earlier -> captures.keys(node, earlier), 1)
+                        .transform(inTurn(earlier -> captures.keys(node, earlier), 1))
                         .map(earlier -> {
                             try (earlier) {
                                 return new InternalKeys(
@@ -157,7 +159,7 @@ public final class CapturedKeys {
                 .filter(later(than))
                 .collectList()
                 .flatMapIterable(CapturedKeys::newestFirst)
-                .concatMap(capture -> captures.files(node, capture), 1)
+                .transform(inTurn(capture -> captures.files(node, capture), 1))
                 .filter(files -> files.walBaseIvs().containsAll(baseIvs))
                 .next()
                 .flatMap(this::opened)

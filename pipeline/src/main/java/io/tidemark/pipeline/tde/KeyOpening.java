@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.DamagedTdeFile;
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.SecretBytes;
@@ -46,7 +48,7 @@ public final class KeyOpening {
             Map<String, PrincipalKeyHeader> headers = headers(files, scope);
             Answers answers = new Answers();
             return Flux.fromIterable(headers.entrySet())
-                    .concatMap(header -> answered(header.getKey(), header.getValue(), files, answers), 1)
+                    .transform(inTurn(header -> answered(header.getKey(), header.getValue(), files, answers), 1))
                     .then(Mono.fromSupplier(() -> opened(files, scope, headers, answers)))
                     .doFinally(signal -> answers.close());
         });

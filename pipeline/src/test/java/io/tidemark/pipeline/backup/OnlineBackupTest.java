@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -250,9 +251,9 @@ final class OnlineBackupTest {
         served.messages = sent -> sent.doOnDiscard(
                         Data.class, data -> data.data().release())
                 .index()
-                .concatMap(one -> one.getT1() == 7
+                .transform(inTurn(one -> one.getT1() == 7
                         ? release(one.getT2()).then(Mono.error(new PostgresFailed("connection to db1:5432 was lost")))
-                        : Mono.just(one.getT2()));
+                        : Mono.just(one.getT2())));
 
         assertThatThrownBy(this::run).isInstanceOf(PostgresFailed.class).hasMessageContaining("was lost");
         assertThat(shelf.manifests()).isEmpty();
@@ -432,11 +433,11 @@ final class OnlineBackupTest {
     @Test
     void run_withAWarningOfTheServer_tellsIt() {
         bench.archiveWal(shelf);
-        served.messages = sent -> sent.concatMap(message -> message instanceof BaseBackupMessage.Begun
+        served.messages = sent -> sent.transform(inTurn(message -> message instanceof BaseBackupMessage.Begun
                 ? Flux.just(
                         message,
                         new Noticed(new ServerNotice("WARNING", "01000", "skipping special file \"./x\"", null, null)))
-                : Flux.just(message));
+                : Flux.just(message)));
 
         assertThat(run().warnings()).contains("WARNING: skipping special file \"./x\"");
     }

@@ -8,6 +8,7 @@ import static io.tidemark.pipeline.postgres.testing.ServerBytes.copyDone;
 import static io.tidemark.pipeline.postgres.testing.ServerBytes.error;
 import static io.tidemark.pipeline.postgres.testing.ServerBytes.ready;
 import static io.tidemark.pipeline.postgres.testing.ServerBytes.row;
+import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -283,7 +284,7 @@ final class BaseBackupTest {
                     .within(new Patience(Duration.ofSeconds(20), Duration.ofMillis(100)));
 
             List<String> all = ClientUnderTest.await(told(connection)
-                    .concatMap(message -> Mono.just(message).delayElement(Duration.ofMillis(150)), 1)
+                    .transform(inTurn(message -> Mono.just(message).delayElement(Duration.ofMillis(150)), 1))
                     .collectList());
             assertThat(all).isEqualTo(WHOLE);
             ClientUnderTest.await(connection.close());

@@ -1,5 +1,7 @@
 package io.tidemark.sinks.decorator;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import java.time.Duration;
@@ -54,7 +56,7 @@ final class Attempts extends Retry {
 
     @Override
     public Publisher<Long> generateCompanion(Flux<RetrySignal> signals) {
-        return signals.concatMap(signal -> after(signal.failure()), 1);
+        return signals.transform(inTurn(signal -> after(signal.failure()), 1));
     }
 
     /** Some data has arrived that need not be fetched again, so the pauses and the deadline start again. */

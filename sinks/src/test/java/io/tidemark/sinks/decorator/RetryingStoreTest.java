@@ -1,5 +1,6 @@
 package io.tidemark.sinks.decorator;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
@@ -308,7 +309,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
         RetryingStore store = over(Fault.put().nth(1).fails(DOWN));
 
         StepVerifier.create(Flux.range(0, 500)
-                        .concatMap(i -> store.putIfAbsent(ObjectName.of("o/" + i), ObjectBody.of(bytes("x"))))
+                        .transform(inTurn(i -> store.putIfAbsent(ObjectName.of("o/" + i), ObjectBody.of(bytes("x")))))
                         .count())
                 .then(() -> passTime(Duration.ofSeconds(1)))
                 .expectNext(500L)

@@ -1,5 +1,7 @@
 package io.tidemark.sinks.testing;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ReferenceCountUtil;
@@ -143,7 +145,7 @@ public final class FaultyStore extends ForwardingStore {
                     .filter(entry -> entry.getValue() < call)
                     .map(Map.Entry::getKey)
                     .filter(name -> doomed.remove(name) != null)
-                    .concatMap(store()::delete)
+                    .transform(inTurn(store()::delete))
                     .then();
         });
     }

@@ -1,10 +1,13 @@
 package io.tidemark.pipeline.backup.online;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupEvent;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.BackupRun;
 import io.tidemark.pipeline.backup.online.LiveReading.Part;
+import io.tidemark.pipeline.backup.pack.Tally;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.Piece;
@@ -119,7 +122,7 @@ public final class FilePieces implements ServerPieces {
         Flux<Piece> beats = Flux.interval(BEAT, parts.cpu())
                 .takeUntilOther(read.asMono())
                 .onBackpressureDrop()
-                .concatMap(beat -> held.alive(), 0)
+                .transform(inTurn(beat -> held.alive()))
                 .thenMany(Flux.empty());
         return Flux.merge(
                 1,
@@ -146,13 +149,18 @@ public final class FilePieces implements ServerPieces {
     }
 
     private Flux<Piece> read(List<Piece> links) {
+        Tally tally = new Tally();
         return Flux.fromIterable(links)
                 .concatWith(Flux.using(
                         this::open,
                         files -> parts(files)
-                                .flatMapSequential(part -> piece(files, part), readers(), 1)
+                                .map(tally::enter)
+                                .flatMapSequential(
+                                        part -> piece(files, part.item()).map(part::with), readers(), 1)
                                 // The next steps write to the temporary file of the manifest.
                                 .publishOn(parts.files(), 1)
+                                .map(tally::leave)
+                                .doOnComplete(tally::requireAll)
                                 .concatWith(blocking(() -> control(files)))
                                 .doOnNext(this::listed),
                         files -> closed(files)));

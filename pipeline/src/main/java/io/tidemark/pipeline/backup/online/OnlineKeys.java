@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.online;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.backup.BackupEvent;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.TargetSet;
@@ -158,8 +160,8 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
                 .then(Mono.defer(this::captured))
                 .then(Mono.fromRunnable(this::tellStillClosed))
                 .thenMany(Flux.defer(() -> Flux.fromIterable(List.copyOf(keyless.keySet()))))
-                .concatMap(
-                        file -> source.hasContent(file).filter(still -> still).map(still -> file))
+                .transform(inTurn(
+                        file -> source.hasContent(file).filter(still -> still).map(still -> file)))
                 .collectList()
                 .doOnNext(this::requireNone)
                 .then();

@@ -53,6 +53,7 @@ public final class FileProgress {
     private volatile KnownFile known = KnownFile.NONE;
 
     private int pages;
+    private long packedBytes;
 
     /** Whether the cluster's pages have checksums. */
     public enum Pages {
@@ -169,6 +170,19 @@ public final class FileProgress {
             } else {
                 bare.add(new PageSpan(first, span.count()));
             }
+        }
+    }
+
+    /** Counts a chunk as packed. Fails unless it starts where the one before ended, and the last one ends with the file. */
+    void advance(long position, int length, Piece.End end) {
+        if (position != packedBytes) {
+            throw Tally.disorder(
+                    "byte " + position + " of '" + file.path() + "' arrived in place of byte " + packedBytes);
+        }
+        packedBytes += length;
+        if (end == Piece.End.OF_FILE && packedBytes != file.stat().size()) {
+            throw Tally.disorder(
+                    "'" + file.path() + "' has " + file.stat().size() + " bytes, and " + packedBytes + " arrived");
         }
     }
 

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns pieces into packs. Appends each chunk to a pack and, after a file's last chunk, the file's layout; then adds the file's
@@ -55,6 +56,9 @@ public final class Packing implements AutoCloseable {
 
     /** Captures of key files that only unchanged files refer to, which were not read again. */
     private final Set<Capture> keys = new HashSet<>();
+
+    /** The file whose chunks are being packed; null between two files. */
+    private @Nullable FileProgress open;
 
     private boolean closed;
 
@@ -78,6 +82,9 @@ public final class Packing implements AutoCloseable {
     public synchronized List<NewPack> accept(Piece piece) throws IOException {
         if (closed) {
             return List.of();
+        }
+        if (!(piece instanceof Chunk next && next.file() == open)) {
+            requireBetweenFiles();
         }
         if (piece instanceof Chunk chunk) {
             chunk(chunk);
@@ -109,6 +116,7 @@ public final class Packing implements AutoCloseable {
         if (closed) {
             return List.of();
         }
+        requireBetweenFiles();
         packs.end();
         return packs.takeReady();
     }
@@ -122,8 +130,16 @@ public final class Packing implements AutoCloseable {
         }
     }
 
+    private void requireBetweenFiles() {
+        if (open != null) {
+            throw Tally.disorder("the end of '" + open.file().path() + "' is missing");
+        }
+    }
+
     private void chunk(Chunk chunk) throws IOException {
         FileProgress file = chunk.file();
+        file.advance(chunk.firstPage() * pageBytes, chunk.length(), chunk.end());
+        open = chunk.end() == Piece.End.OF_FILE ? null : file;
         store(chunk, file);
         file.bare(chunk.firstPage(), chunk.findings().bare);
         file.digests(chunk.findings().digests);

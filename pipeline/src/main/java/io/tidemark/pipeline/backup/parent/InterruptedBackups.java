@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -68,7 +70,7 @@ final class InterruptedBackups {
     Mono<List<Pack>> packs(@Nullable BackupLabel parent, Instant now) {
         return Flux.range(0, DAYS_LOOKED_BACK)
                 .map(day -> ObjectNames.backupPrefix(system) + DAY.format(now.minusSeconds(day * 86_400L)))
-                .concatMap(first::list, 1)
+                .transform(inTurn(first::list, 1))
                 .collect(TreeMap<BackupLabel, Left>::new, InterruptedBackups::add)
                 .flatMap(labels -> {
                     labels.values().removeIf(left -> left.hasManifest || !left.hasIntent || left.packs.isEmpty());
@@ -76,7 +78,7 @@ final class InterruptedBackups {
                             // A backup that is being removed looks the same, but has a mark.
                             .filterWhen(label -> RemovalMarks.of(first, system, label)
                                     .map(removal -> removal.phase() == RemovalMarks.Phase.KEPT))
-                            .concatMap(label -> packs(labels, label, parent), 1)
+                            .transform(inTurn(label -> packs(labels, label, parent), 1))
                             .next()
                             .defaultIfEmpty(List.of());
                 })
@@ -116,12 +118,12 @@ final class InterruptedBackups {
         Set<BackupLabel> labels = new TreeSet<>();
         packs.forEach(pack -> labels.add(pack.label()));
         return Flux.fromIterable(others)
-                .concatMap(
+                .transform(inTurn(
                         other -> Flux.fromIterable(labels)
-                                .concatMap(label -> other.list(ObjectNames.packPrefix(system, label)), 1)
+                                .transform(inTurn(label -> other.list(ObjectNames.packPrefix(system, label)), 1))
                                 .map(object -> object.name().value() + " " + object.sizeBytes())
                                 .collect(TreeSet<String>::new, Set::add),
-                        1)
+                        1))
                 .collectList()
                 .map(all -> packs.stream()
                         .filter(pack -> all.stream()

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -102,7 +104,7 @@ final class ParentReading {
             Set<BackupLabel> labels = new TreeSet<>();
             missing.forEach(pack -> labels.add(pack.label()));
             return Flux.fromIterable(labels)
-                    .concatMap(label -> repository.list(ObjectNames.packPrefix(system, label)), 1)
+                    .transform(inTurn(label -> repository.list(ObjectNames.packPrefix(system, label)), 1))
                     .doOnNext(object -> ObjectNames.parse(object.name())
                             .filter(CatalogName.Pack.class::isInstance)
                             .map(CatalogName.Pack.class::cast)

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -75,7 +77,7 @@ public final class ParentSearch {
     /** Returns whether nobody has begun to remove these backups. Asked after the new backup's intent names them. */
     public Mono<Boolean> isKept(EarlierPages pages) {
         return Flux.fromIterable(repositories)
-                .concatMap(repository -> isKept(repository, pages), 1)
+                .transform(inTurn(repository -> isKept(repository, pages), 1))
                 .all(kept -> kept);
     }
 
@@ -85,12 +87,12 @@ public final class ParentSearch {
         return Flux.fromIterable(pages.interrupted())
                 .map(interrupted ->
                         ObjectNames.manifest(origin.system(), interrupted).value())
-                .concatMap(repository::names, 1)
+                .transform(inTurn(repository::names, 1))
                 .hasElements()
                 .flatMap(givenUp -> givenUp
                         ? Mono.just(Boolean.FALSE)
                         : Flux.concat(Mono.justOrEmpty(parent), Flux.fromIterable(pages.interrupted()))
-                                .concatMap(label -> RemovalMarks.of(repository, origin.system(), label), 1)
+                                .transform(inTurn(label -> RemovalMarks.of(repository, origin.system(), label), 1))
                                 .all(removal -> removal.phase() == RemovalMarks.Phase.KEPT));
     }
 
@@ -110,7 +112,7 @@ public final class ParentSearch {
     private Mono<EarlierPages> best(List<Header> headers, TimelineHistory own) {
         return Flux.fromIterable(headers)
                 .take(MOST_LOOKED_AT)
-                .concatMap(header -> found(header, own), 1)
+                .transform(inTurn(header -> found(header, own), 1))
                 .takeUntil(found -> found.parent() != null)
                 .collectList()
                 .map(all -> {
@@ -135,10 +137,10 @@ public final class ParentSearch {
         return manifest(header.label())
                 .collect(() -> new ParentReading(origin.system()), ParentReading::accept)
                 .delayUntil(reading -> Flux.fromIterable(repositories)
-                        .concatMap(
+                        .transform(inTurn(
                                 repository -> requireManifest(repository, header.label())
                                         .then(reading.requirePacks(repository)),
-                                1))
+                                1)))
                 .map(reading -> reading.pages(header, first));
     }
 

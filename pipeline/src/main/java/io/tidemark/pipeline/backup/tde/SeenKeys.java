@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -141,13 +143,13 @@ public final class SeenKeys implements AutoCloseable {
     /** Stores the key files that no repository has yet. Completes when they are durable. */
     public Mono<Void> put(Captures into, Captures.Destination destination, TdeSettings.InternalKeys internalKeys) {
         return Flux.defer(() -> Flux.fromIterable(List.copyOf(held.values())))
-                .concatMap(look -> into.put(
+                .transform(inTurn(look -> into.put(
                                 destination,
                                 look.name(),
                                 look.files(),
                                 Scope.FULL,
                                 internalKeys == TdeSettings.InternalKeys.KEPT ? look.opened() : null)
-                        .then(Mono.fromRunnable(() -> release(look))))
+                        .then(Mono.fromRunnable(() -> release(look)))))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupSettings;
@@ -57,7 +59,7 @@ public final class ServerTimeline {
                             + server.timeline().number() + ", not on " + said.number()));
         }
         return Flux.fromIterable(targets.remaining())
-                .concatMap(target -> later(target, server.timeline().number() + 1))
+                .transform(inTurn(target -> later(target, server.timeline().number() + 1)))
                 .filter(history -> history.endOf(server.timeline())
                         .filter(end -> server.position().isAfter(end))
                         .isPresent())
@@ -81,8 +83,8 @@ public final class ServerTimeline {
     private Flux<TimelineHistory> later(BackupTarget target, long from) {
         return Flux.range(0, MAX_LATER)
                 .map(i -> TimelineId.of(from + i))
-                .concatMap(
-                        timeline -> history(target, timeline).map(Optional::of).defaultIfEmpty(Optional.empty()), 1)
+                .transform(inTurn(
+                        timeline -> history(target, timeline).map(Optional::of).defaultIfEmpty(Optional.empty()), 1))
                 .takeWhile(Optional::isPresent)
                 .map(Optional::get);
     }

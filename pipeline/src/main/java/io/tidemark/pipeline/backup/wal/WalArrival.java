@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.BackupEvent;
@@ -104,10 +106,10 @@ public final class WalArrival {
     private Mono<Void> readable(List<BackupTarget> targets, List<BackupTarget> late, Span span) {
         return Flux.fromIterable(targets)
                 .filter(target -> !late.contains(target))
-                .concatMap(target -> target.objects()
+                .transform(inTurn(target -> target.objects()
                         .facts(ObjectNames.segment(system, span.last()))
                         // A foreign object has this name. The look by name found the true segment beside it.
-                        .onErrorResume(ForeignObject.class, e -> Mono.empty()))
+                        .onErrorResume(ForeignObject.class, e -> Mono.empty())))
                 .then();
     }
 
@@ -115,7 +117,7 @@ public final class WalArrival {
     private Mono<List<BackupTarget>> look(List<Missing> missing, Progressing progressing, Reason reason) {
         return Flux.fromIterable(missing)
                 .filter(one -> !one.isComplete())
-                .concatMap(one -> one.look(progressing), 1)
+                .transform(inTurn(one -> one.look(progressing), 1))
                 .then(Mono.defer(() -> judged(missing, progressing, reason)));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -50,8 +52,8 @@ public final class WalOfBackup {
     public Mono<Boolean> read(
             List<BackupTarget> targets, Consumer<WalRecord> records, BooleanSupplier isWanted, Mono<Void> meanwhile) {
         return Flux.fromIterable(targets)
-                .concatMap(
-                        target -> meanwhile.then(from(target, records, isWanted).onErrorReturn(false)), 1)
+                .transform(inTurn(
+                        target -> meanwhile.then(from(target, records, isWanted).onErrorReturn(false)), 1))
                 .filter(isRead -> isRead)
                 .next()
                 .defaultIfEmpty(false);
@@ -62,10 +64,10 @@ public final class WalOfBackup {
         return Mono.defer(() -> {
             Reading reading = new Reading(records);
             return segments()
-                    .concatMap(
+                    .transform(inTurn(
                             segment -> target.objects()
                                     .file(ObjectNames.segment(system, segment), size.bytes(), facts -> {}),
-                            1)
+                            1))
                     .doOnNext(reading::feed)
                     .takeUntil(buffer -> reading.isOver() || !isWanted.getAsBoolean())
                     .then(Mono.fromSupplier(() -> !isWanted.getAsBoolean() || reading.isWhole()));

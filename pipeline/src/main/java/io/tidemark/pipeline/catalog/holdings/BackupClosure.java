@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -81,7 +83,7 @@ public final class BackupClosure {
 
     private Flux<String> packs(Head head) {
         return Flux.fromIterable(head.labels)
-                .concatMap(label -> looked.list(ObjectNames.packPrefix(id(), label)))
+                .transform(inTurn(label -> looked.list(ObjectNames.packPrefix(id(), label))))
                 .collect(() -> new Lengths(head.packs), Lengths::seen)
                 .flatMapIterable(lengths -> lengths.faults(id()));
     }
@@ -89,7 +91,7 @@ public final class BackupClosure {
     private Flux<String> captures(Head head) {
         return Flux.fromIterable(head.captures)
                 .map(capture -> ObjectNames.capture(id(), capture.node(), capture.capture()))
-                .concatMap(this::ifMissing);
+                .transform(inTurn(this::ifMissing));
     }
 
     /** A backup of a stopped directory contains its WAL among its files. */
@@ -111,7 +113,7 @@ public final class BackupClosure {
                     return segment.next(size);
                 })
                 .bufferUntilChanged(WalSegmentName::run)
-                .concatMap(this::ofRun, 1);
+                .transform(inTurn(this::ofRun, 1));
     }
 
     /** Finds missing segments in one directory with one listing. */
@@ -121,7 +123,7 @@ public final class BackupClosure {
                 .flatMapIterable(there -> needed.stream()
                         .filter(segment -> !there.contains(segment))
                         .toList())
-                .concatMap(this::onALaterTimeline);
+                .transform(inTurn(this::onALaterTimeline));
     }
 
     private static void whole(StoredObject object, TreeSet<WalSegmentName> there) {
@@ -143,7 +145,7 @@ public final class BackupClosure {
         return Flux.fromIterable(system.timelines())
                 .map(Timeline::timeline)
                 .filter(timeline -> timeline.compareTo(segment.timeline()) > 0)
-                .concatMap(timeline -> looked.stat(onTimeline(segment, timeline)))
+                .transform(inTurn(timeline -> looked.stat(onTimeline(segment, timeline))))
                 .hasElements()
                 .flatMapMany(there -> there ? Flux.empty() : Flux.just("WAL segment " + segment));
     }

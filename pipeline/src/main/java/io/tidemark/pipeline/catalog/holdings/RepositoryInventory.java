@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -41,7 +43,7 @@ public final class RepositoryInventory {
     /** Counts the whole repository. */
     public Mono<RootInfo> of(Repository repository) {
         return Systems.of(repository.store())
-                .concatMap(system -> system(repository, system), 1)
+                .transform(inTurn(system -> system(repository, system), 1))
                 .collectList()
                 .map(systems -> new RootInfo(
                         repository.marker().cluster(),
@@ -53,12 +55,12 @@ public final class RepositoryInventory {
     /** Reads the whole manifest of a backup; empty if the repository has no manifest of that label. */
     public Mono<BackupDetail> backup(Repository repository, BackupLabel label) {
         return Systems.of(repository.store())
-                .concatMap(
+                .transform(inTurn(
                         system -> repository
                                 .store()
                                 .stat(ObjectNames.manifest(system, label))
                                 .map(object -> object.name()),
-                        1)
+                        1))
                 .next()
                 .flatMap(name -> ManifestReader.lines(repository.objects().file(name), where(repository, name))
                         .collect(BackupDetail.Count::new, BackupDetail.Count::add)
@@ -88,7 +90,7 @@ public final class RepositoryInventory {
                         .isPresent())
                 // Try several segments, because the first may be foreign or damaged.
                 .take(3)
-                .concatMap(
+                .transform(inTurn(
                         object -> repository
                                 .objects()
                                 .facts(object.name())
@@ -99,7 +101,7 @@ public final class RepositoryInventory {
                                                 (int) facts.whole("segmentSize").getAsLong())
                                         : null)
                                 .onErrorResume(TidemarkException.class, unreadable -> Mono.empty()),
-                        1)
+                        1))
                 .next()
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty());

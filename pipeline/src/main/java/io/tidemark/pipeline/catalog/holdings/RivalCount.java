@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -80,7 +82,7 @@ final class RivalCount {
 
     private Mono<Result> result() {
         return Flux.fromIterable(timelines.entrySet())
-                .concatMap(entry -> rivals(entry.getKey(), entry.getValue()), 1)
+                .transform(inTurn(entry -> rivals(entry.getKey(), entry.getValue()), 1))
                 .collectList()
                 .map(wal -> new Result(files, wal));
     }

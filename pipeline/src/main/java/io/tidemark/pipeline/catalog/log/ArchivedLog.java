@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -108,7 +110,7 @@ public final class ArchivedLog {
     public static Mono<ArchivedLog> of(Repository repository, @Nullable SystemIdentifier wanted) {
         return Systems.of(repository.store())
                 .filter(system -> wanted == null || system.equals(wanted))
-                .concatMap(system -> ofSystem(repository.objects(), system), 1)
+                .transform(inTurn(system -> ofSystem(repository.objects(), system), 1))
                 .takeLast(1)
                 .next();
     }
@@ -120,11 +122,11 @@ public final class ArchivedLog {
                         .filter(parsed -> parsed.original().walSegment() != null
                                 && parsed.kind() != CatalogName.Kind.BACKUP_HISTORY)
                         .isPresent())
-                .concatMap(
+                .transform(inTurn(
                         name -> objects.facts(name)
                                 .map(facts -> new ArchivedLog(objects, system, facts.segmentSize(name.value())))
                                 .onErrorResume(ArchivedLog::isOneObjects, damaged -> Mono.empty()),
-                        1)
+                        1))
                 .next();
     }
 
@@ -160,9 +162,9 @@ public final class ArchivedLog {
      */
     public Flux<SegmentLog> search(List<LogSpan> spans, LogSpan.Order order, LogQuestion question) {
         return Flux.fromIterable(spans)
-                .concatMap(span -> Flux.fromStream(() -> span.runs(size, order)), 1)
+                .transform(inTurn(span -> Flux.fromStream(() -> span.runs(size, order)), 1))
                 .flatMapSequential(run -> known(run, question), RUNS_AT_ONCE, 1)
-                .concatMap(run -> segments(run, order, question), 1)
+                .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
 

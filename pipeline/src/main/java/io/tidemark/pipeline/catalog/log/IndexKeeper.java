@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -49,13 +51,14 @@ public final class IndexKeeper {
     public Mono<Integer> update(int most) {
         return log.spans()
                 .flatMapMany(spans -> Flux.range(1, spans.size()).map(i -> spans.get(spans.size() - i)))
-                .concatMap(span -> log.index().of(span.timeline()).flatMapMany(contents -> added(span, contents)), 1)
+                .transform(inTurn(
+                        span -> log.index().of(span.timeline()).flatMapMany(contents -> added(span, contents)), 1))
                 .take(most)
                 .collectList()
                 .flatMap(added -> Flux.fromStream(added.stream()
                                 .map(run -> LogIndex.group(run.run()))
                                 .distinct())
-                        .concatMap(group -> group(group, added), 1)
+                        .transform(inTurn(group -> group(group, added), 1))
                         .then(Mono.just(added.size())));
     }
 
@@ -73,7 +76,7 @@ public final class IndexKeeper {
                 // The last directory may still grow.
                 .filter(run -> run.last().compareTo(span.last()) < 0)
                 .filter(run -> count(contents, run) < size.segmentsPerLogId())
-                .concatMap(run -> run(run, count(contents, run)), 1)
+                .transform(inTurn(run -> run(run, count(contents, run)), 1))
                 .takeWhile(step -> step.found() != Found.NOT_INSPECTED)
                 .mapNotNull(Step::added);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -37,7 +39,7 @@ final class TimelineSpans {
         return first("")
                 // Skip the timeline: '0' sorts after the '.' of its history file and the '/' of its directory.
                 .expand(timeline -> first(wal + timeline + "0"))
-                .concatMap(timeline -> span(TimelineId.parse(timeline)), 1);
+                .transform(inTurn(timeline -> span(TimelineId.parse(timeline)), 1));
     }
 
     private Mono<String> first(String after) {

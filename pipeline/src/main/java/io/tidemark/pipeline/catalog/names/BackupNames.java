@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -72,7 +74,7 @@ final class BackupNames {
                             .map(path -> path.substring(0, path.length() - NamingCatalog.MAP.length() - 1))
                             .toList();
                     return Flux.fromIterable(directories)
-                            .concatMap(directory -> directory(text, directory), 1)
+                            .transform(inTurn(directory -> directory(text, directory), 1))
                             .collect(ArrayList::new, List::addAll);
                 }));
     }
@@ -147,7 +149,7 @@ final class BackupNames {
                             .map(Map.Entry::getValue)
                             .toList()
                             .stream())
-                    .concatMap(
+                    .transform(inTurn(
                             part -> text.pages(
                                     part,
                                     page -> new HeapPage(page)
@@ -155,7 +157,7 @@ final class BackupNames {
                                             .forEach(row -> StoredRow.of(row, catalog, major)
                                                     .ifPresent(found -> rows.merge(
                                                             found.content().oid(), found, StoredRow::newer)))),
-                            1)
+                            1))
                     .then(Mono.just(rows));
         }));
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -40,7 +42,7 @@ final class DatabaseDrop {
     /** Returns the time of the commit; empty if it is not in the archive. */
     Mono<Instant> committed() {
         return Flux.just(segment, segment.next(log.segmentSize()))
-                .concatMap(one -> first(one, this::commit), 1)
+                .transform(inTurn(one -> first(one, this::commit), 1))
                 .next();
     }
 
@@ -66,13 +68,13 @@ final class DatabaseDrop {
                 .toList();
         return Flux.range(1, back.size())
                 .map(i -> back.get(back.size() - i))
-                .concatMap(one -> log.of(one).onErrorResume(ObjectMissing.class, missing -> Mono.empty()), 1)
+                .transform(inTurn(one -> log.of(one).onErrorResume(ObjectMissing.class, missing -> Mono.empty()), 1))
                 // Search further back than the transaction's first record with an ID: the mark may be older.
                 .takeUntil(one -> {
                     LogFacts.XidRange xids = one.facts().xids();
                     return xids != null && xids.greatest() < removal.xid();
                 })
-                .concatMap(one -> first(one.segment(), this::mark), 1)
+                .transform(inTurn(one -> first(one.segment(), this::mark), 1))
                 .next()
                 // Minor versions before May 2023 write no mark. Then the database is complete until its files are
                 // removed.

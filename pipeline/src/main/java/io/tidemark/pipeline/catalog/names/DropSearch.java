@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -62,7 +64,7 @@ public final class DropSearch {
     public Flux<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
         return WholeBackups.of(objects, log.system())
                 .flatMapIterable(backups -> stretches(way, backups))
-                .concatMap(stretch -> in(way, stretch, wanted), 1);
+                .transform(inTurn(stretch -> in(way, stretch, wanted), 1));
     }
 
     /**
@@ -119,7 +121,7 @@ public final class DropSearch {
         Header backup = stretch.backup();
         List<LogSpan> spans = between(way, backup == null ? stretch.from() : backup.redo(), stretch.end());
         return log.search(spans, LogSpan.Order.OLDEST_FIRST, NAMES_OR_REMOVALS)
-                .concatMap(this::whole, 1)
+                .transform(inTurn(this::whole, 1))
                 .collectList()
                 .filter(found -> found.stream()
                         .anyMatch(one -> !one.facts().removals().isEmpty()

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
@@ -40,7 +42,7 @@ final class Replay {
             List<Mono<RemovedObjects>> found = new ArrayList<>();
             segments.forEach(segment -> segment(segment, found));
             Collections.reverse(found);
-            return Flux.fromIterable(found).concatMap(one -> one, 1);
+            return Flux.fromIterable(found).transform(inTurn(one -> one, 1));
         });
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.pack;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
@@ -59,7 +61,7 @@ public final class StoredText {
                 : chunks.read(layout)
                         .flatMapIterable(line -> LayoutLine.read(line).chunks())
                         .ofType(LayoutChunk.Stored.class)
-                        .concatMap(stored -> chunks.read(stored.reference()), 1)
+                        .transform(inTurn(stored -> chunks.read(stored.reference()), 1))
                         .doOnNext(bytes -> {
                             for (int at = 0; at + blockSize <= bytes.length; at += blockSize) {
                                 pages.accept(ByteBuffer.wrap(bytes, at, blockSize));
@@ -86,7 +88,8 @@ public final class StoredText {
                 }
             }
             return Flux.fromIterable(extents.entrySet())
-                    .concatMap(part -> chunks.read(part.getKey()).doOnNext(bytes -> place(bytes, part.getValue(), all)))
+                    .transform(inTurn(
+                            part -> chunks.read(part.getKey()).doOnNext(bytes -> place(bytes, part.getValue(), all))))
                     .then(Mono.just(all));
         });
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.client.HostReport;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.kmip.tls.CertificateFacts;
@@ -45,8 +47,8 @@ public final class CertificatesProbe implements Probe.Independent {
     @Override
     public Flux<Finding> findings() {
         return Flux.fromIterable(services)
-                .concatMap(this::ofService, 1)
-                .concatWith(Flux.fromIterable(vaults).concatMap(this::ofVault, 1));
+                .transform(inTurn(this::ofService, 1))
+                .concatWith(Flux.fromIterable(vaults).transform(inTurn(this::ofVault, 1)));
     }
 
     private Flux<Finding> ofVault(VaultKeyProvider vault) {
@@ -108,7 +110,7 @@ public final class CertificatesProbe implements Probe.Independent {
                                 .map(facts -> expiring(provider + ": the certificate of the authority ", facts)))
                 .concatMapIterable(found -> found, 1);
         Flux<Finding> theirs = Flux.fromIterable(service.hosts())
-                .concatMap(host -> ofHost(provider + ", " + host + ": ", service, host), 1);
+                .transform(inTurn(host -> ofHost(provider + ", " + host + ": ", service, host), 1));
         return ours.concatWith(theirs).onErrorResume(failure -> Mono.just(Finding.failed(name(), failure)));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -47,7 +49,7 @@ public final class KeysProbe implements Probe.Independent {
                     "no key is configured",
                     "keys.provider.box.file: /etc/tidemark/box.key"));
         }
-        return Flux.concat(Flux.fromIterable(keys.wanted()).concatMap(this::fetched), recipients());
+        return Flux.concat(Flux.fromIterable(keys.wanted()).transform(inTurn(this::fetched)), recipients());
     }
 
     private Mono<Finding> fetched(ConfiguredKeys.WantedKey wanted) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.client.KmipHost;
@@ -172,7 +174,7 @@ final class TdeFindings {
             }
         });
         return Flux.fromIterable(fileByKey.entrySet())
-                .concatMap(key -> endangered(found, key.getValue(), key.getKey(), uses), 1);
+                .transform(inTurn(key -> endangered(found, key.getValue(), key.getKey(), uses), 1));
     }
 
     private Flux<Finding> endangered(TdeFiles found, String file, String id, Map<String, PrincipalKeyUse> uses) {

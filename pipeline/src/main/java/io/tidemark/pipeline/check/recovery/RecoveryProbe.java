@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.recovery;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -53,9 +55,9 @@ public final class RecoveryProbe implements Probe.Independent {
     public Flux<Finding> findings() {
         return Known.ofAnother(system)
                 .flatMapMany(known -> Flux.fromIterable(repositories)
-                        .concatMap(
+                        .transform(inTurn(
                                 checked -> checked.findings(NAME, opened -> of(checked, opened, known.orElse(null))),
-                                1));
+                                1)));
     }
 
     private Flux<Finding> of(CheckedRepository checked, Repository opened, @Nullable SystemIdentifier known) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
@@ -127,7 +128,7 @@ public final class RoundTripProbe implements Probe.Independent {
     }
 
     private Flux<Finding> proven(LastArchived last) {
-        return Flux.fromIterable(repositories).concatMap(repository -> last.in(NAME, repository), 1);
+        return Flux.fromIterable(repositories).transform(inTurn(repository -> last.in(NAME, repository), 1));
     }
 
     private Flux<Finding> triedUnlessSomeWait(ServerState state, PostgresConnection connection, Instant end) {
@@ -226,12 +227,12 @@ public final class RoundTripProbe implements Probe.Independent {
                 .timeout(left(end), timer)
                 .onErrorResume(TimeoutException.class, late -> missing(system, file))
                 .flatMapMany(missing -> Flux.fromIterable(repositories)
-                        .concatMap(
+                        .transform(inTurn(
                                 repository -> missing.contains(repository.name())
                                         ? Flux.just(repository.weighed(notArrived(
                                                 trip, repository, requireNonNullElse(last.get(), trip.before()))))
                                         : repository.findings(NAME, opened -> readBack(opened, system, trip.point())),
-                                1));
+                                1)));
     }
 
     private Duration left(Instant end) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -116,7 +118,7 @@ public final class TdeProbe implements Probe.Independent {
                         PostgresConnection::close)
                 .flatMapMany(names -> Flux.fromIterable(names)
                         .take(MOST_DATABASES)
-                        .concatMap(this::database, 1)
+                        .transform(inTurn(this::database, 1))
                         .concatWith(
                                 names.size() > MOST_DATABASES
                                         ? Flux.just(Finding.skipped(

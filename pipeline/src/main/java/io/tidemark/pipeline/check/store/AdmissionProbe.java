@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -31,7 +33,8 @@ public final class AdmissionProbe implements Probe.Independent {
         return Known.ofAnother(system)
                 .flatMapMany(known -> known.isEmpty()
                         ? Flux.just(Finding.skipped(name(), "no server and no data directory say which system this is"))
-                        : Flux.fromIterable(repositories).concatMap(repository -> of(repository, known.get()), 1));
+                        : Flux.fromIterable(repositories)
+                                .transform(inTurn(repository -> of(repository, known.get()), 1)));
     }
 
     private Flux<Finding> of(CheckedRepository repository, SystemIdentifier known) {

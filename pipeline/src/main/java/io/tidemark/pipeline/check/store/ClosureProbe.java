@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
@@ -36,13 +38,14 @@ public final class ClosureProbe implements Probe.Independent {
                 name(),
                 repository -> checked.inventory()
                         .flatMapMany(info -> Flux.fromIterable(info.systems())
-                                .concatMap(system -> ofSystem(repository, system), 1)
+                                .transform(inTurn(system -> ofSystem(repository, system), 1))
                                 .switchIfEmpty(Flux.defer(() -> Flux.just(sound(info))))));
     }
 
     private Flux<Finding> ofSystem(Repository repository, SystemOf system) {
         return Flux.concat(
-                Flux.fromIterable(system.backups()).concatMap(backup -> ofBackup(repository, system, backup), 1),
+                Flux.fromIterable(system.backups())
+                        .transform(inTurn(backup -> ofBackup(repository, system, backup), 1)),
                 Flux.defer(() -> Flux.fromIterable(ofNames(system))));
     }
 

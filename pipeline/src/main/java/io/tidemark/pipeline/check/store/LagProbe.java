@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -35,12 +37,12 @@ public final class LagProbe implements Probe.Independent {
     @Override
     public Flux<Finding> findings() {
         return Flux.fromIterable(repositories)
-                .concatMap(
+                .transform(inTurn(
                         repository -> repository
                                 .inventory()
                                 .map(info -> new Look(repository, info))
                                 .onErrorResume(notThere -> Mono.empty()),
-                        1)
+                        1))
                 .collectList()
                 .flatMapIterable(this::compared);
     }

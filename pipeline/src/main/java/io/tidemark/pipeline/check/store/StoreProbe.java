@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
@@ -215,7 +217,7 @@ public final class StoreProbe implements Probe.Independent {
                 .thenMany(repository.store().list(PREFIX))
                 .filter(left -> left.modified().isBefore(old))
                 .take(1000)
-                .concatMap(left -> repository.store().delete(left.name()))
+                .transform(inTurn(left -> repository.store().delete(left.name())))
                 .then()
                 .onErrorComplete();
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.backup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupParts;
@@ -195,7 +197,7 @@ public final class BackupCommand implements Verb {
     private static Mono<Void> held(Workbench bench, List<Repository> opened, BackupLabel label) {
         ExpireOperation expire = new ExpireOperation(bench, bench.cluster());
         return Flux.fromIterable(opened)
-                .concatMap(repository -> expire.hold(repository, label), 1)
+                .transform(inTurn(repository -> expire.hold(repository, label), 1))
                 .then()
                 .onErrorMap(why -> new StoreFailed(
                         "backup " + label + " is stored, but could not be held: " + why.getMessage(),

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
@@ -70,7 +72,7 @@ public final class InfoCommand implements Verb {
 
     private Mono<ExitCode> all(Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
         return Flux.fromIterable(repositories)
-                .concatMap(repository -> look(bench, cluster, repository), 1)
+                .transform(inTurn(repository -> look(bench, cluster, repository), 1))
                 .collectList()
                 .map(looks -> {
                     InfoText text = new InfoText(cluster.name(), looks);
@@ -109,14 +111,14 @@ public final class InfoCommand implements Verb {
     private static Mono<Map<SystemIdentifier, Recoverable>> recoverable(Repository opened, RootInfo info) {
         return Flux.fromIterable(info.systems())
                 .map(SystemOf::system)
-                .concatMap(system -> Recoverable.of(opened, system).map(found -> Map.entry(system, found)), 1)
+                .transform(inTurn(system -> Recoverable.of(opened, system).map(found -> Map.entry(system, found)), 1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue);
     }
 
     private Mono<ExitCode> backup(
             Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories, BackupLabel wanted) {
         return Flux.fromIterable(repositories)
-                .concatMap(
+                .transform(inTurn(
                         repository -> Mono.usingWhen(
                                 bench.open(cluster, repository),
                                 opened -> new RepositoryInventory()
@@ -134,7 +136,7 @@ public final class InfoCommand implements Verb {
                                                         both.getT1(),
                                                         both.getT2().orElse(null)))),
                                 opened -> Mono.fromRunnable(opened::close)),
-                        1)
+                        1))
                 .count()
                 .map(found -> {
                     if (found == 0) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.command.Workbench;
@@ -58,7 +60,7 @@ public final class TimelineCommand implements Verb {
         }
         ClusterSettings cluster = bench.cluster();
         return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .concatMap(repository -> look(bench, cluster, repository), 1)
+                .transform(inTurn(repository -> look(bench, cluster, repository), 1))
                 .collectList()
                 .flatMap(looks -> told(bench, looks.stream().map(Look::map).toList())
                         .then(Mono.fromSupplier(() -> worst(looks))));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.command.Workbench;
@@ -53,9 +55,9 @@ final class KeysAuditCommand implements Verb {
         KeyName said = key == null ? null : name(key);
         ProgressLine progress = new ProgressLine("keys audit", bench.console(), bench.clock(), bench.cpu());
         return progress.shownDuring(Flux.fromIterable(clusters)
-                        .concatMap(cluster -> Flux.fromIterable(
+                        .transform(inTurn(cluster -> Flux.fromIterable(
                                         bench.configuration().repositories(chosen))
-                                .concatMap(repository -> look(bench, cluster, repository, progress), 1))
+                                .transform(inTurn(repository -> look(bench, cluster, repository, progress), 1))))
                         .collectList())
                 .map(looks -> {
                     KeyName name = said == null ? null : said.lookedForIn(systems(looks));

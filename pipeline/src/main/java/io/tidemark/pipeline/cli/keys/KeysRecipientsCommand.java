@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.keyset.Generation;
@@ -77,7 +79,8 @@ final class KeysRecipientsCommand implements Verb {
                 .map(RecipientStandings::new)
                 .flatMapMany(standings -> new KeysetStatus(bench.keysets(cluster))
                         .of(KeysCommand.roots(bench, cluster))
-                        .concatMap(root -> standings.among(used(root)).map(found -> told(bench, root, found)), 1))
+                        .transform(inTurn(
+                                root -> standings.among(used(root)).map(found -> told(bench, root, found)), 1)))
                 .reduce(ExitCode.DONE, ExitCode::first);
     }
 

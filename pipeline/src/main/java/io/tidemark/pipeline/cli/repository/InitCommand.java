@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -135,7 +137,7 @@ public final class InitCommand implements Verb {
     private static Mono<Void> warnOfWeakKeyFiles(Workbench bench) {
         return Flux.fromIterable(bench.keys().wanted())
                 .filter(wanted -> wanted.provider() instanceof FileKeyProvider)
-                .concatMap(wanted -> Mono.usingWhen(
+                .transform(inTurn(wanted -> Mono.usingWhen(
                                 wanted.provider().fetch(wanted.key()),
                                 key -> Mono.just(KeyFile.isOfDigits(key.bytes())),
                                 key -> Mono.fromRunnable(key::close))
@@ -145,7 +147,7 @@ public final class InitCommand implements Verb {
                                 .println("tidemark: warning: the key file of provider \""
                                         + wanted.provider().name() + "\" " + KeyFile.OF_DIGITS))
                         // an unreadable key is reported when it is used
-                        .onErrorComplete())
+                        .onErrorComplete()))
                 .then();
     }
 
@@ -160,7 +162,7 @@ public final class InitCommand implements Verb {
     private static Mono<ExitCode> plan(
             Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
         return Flux.fromIterable(repositories)
-                .concatMap(repository -> bench.open(cluster, repository)
+                .transform(inTurn(repository -> bench.open(cluster, repository)
                         .map(opened -> {
                             int generation = opened.keyring().generation();
                             opened.close();
@@ -170,7 +172,7 @@ public final class InitCommand implements Verb {
                                 RuntimeException.class,
                                 failure -> Mono.just("would be made or completed: " + failure.getMessage()))
                         .map(text -> "repository \"" + repository.name() + "\" ("
-                                + repository.place().of(cluster.name()) + ") " + text))
+                                + repository.place().of(cluster.name()) + ") " + text)))
                 .doOnNext(line -> bench.console().out().println(Printable.of(line)))
                 .then(Mono.just(ExitCode.DONE));
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.Repository;
@@ -85,7 +87,7 @@ public final class RepairCommand implements Verb {
                 .zipWhen(report -> locks(bench, opened), Done::new)
                 .zipWhen(done -> converted.run(opened), Done::and);
         return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .concatMap(settings -> repaired(bench, cluster, settings, all), 1)
+                .transform(inTurn(settings -> repaired(bench, cluster, settings, all), 1))
                 .doOnNext(done -> print(bench, done))
                 .reduce(
                         0L,

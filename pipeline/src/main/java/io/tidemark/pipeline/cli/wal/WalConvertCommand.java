@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.Console.Weight;
@@ -56,7 +58,7 @@ final class WalConvertCommand implements Verb {
                 bench.clock(),
                 bench.events());
         return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .concatMap(settings -> converted(bench, cluster, settings, convert), 1)
+                .transform(inTurn(settings -> converted(bench, cluster, settings, convert), 1))
                 .doOnNext(report -> print(bench, report))
                 .collectList()
                 .map(WalConvertCommand::result);

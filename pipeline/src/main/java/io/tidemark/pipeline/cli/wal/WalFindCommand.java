@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -60,13 +62,13 @@ final class WalFindCommand implements Verb {
         ClusterSettings cluster = bench.cluster();
         List<Throwable> failures = new ArrayList<>();
         return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .concatMap(
+                .transform(inTurn(
                         repository -> answer(bench, cluster, repository, wanted, query)
                                 .onErrorResume(failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
                                 }),
-                        1)
+                        1))
                 .takeUntil(answer -> !answer.found().isNothing())
                 .reduce((before, next) -> next.found().isNothing() ? before : next)
                 .switchIfEmpty(Mono.error(() -> failures.isEmpty() ? nothingArchived() : failures.get(0)))

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.Console.Weight;
@@ -55,7 +57,7 @@ final class WalGapsCommand implements Verb {
         List<RepositorySettings> repositories = bench.configuration().repositories(chosen);
         boolean isOneRequired = repositories.stream().anyMatch(RepositorySettings::required);
         return Flux.fromIterable(repositories)
-                .concatMap(
+                .transform(inTurn(
                         repository -> report(bench, cluster, repository, wanted)
                                 .map(report -> shown(
                                         bench,
@@ -63,7 +65,7 @@ final class WalGapsCommand implements Verb {
                                         report.orElse(null),
                                         repository.required() || !isOneRequired ? ExitCode.INTEGRITY : ExitCode.DONE))
                                 .onErrorResume(failure -> Mono.fromSupplier(() -> failed(bench, repository, failure))),
-                        1)
+                        1))
                 .reduce(ExitCode.DONE, ExitCode::first);
     }
 

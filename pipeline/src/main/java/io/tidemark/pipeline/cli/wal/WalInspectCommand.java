@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -118,13 +120,13 @@ final class WalInspectCommand implements Verb {
         SystemIdentifier wanted =
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
         return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .concatMap(
+                .transform(inTurn(
                         repository -> Mono.usingWhen(
                                 bench.open(cluster, repository),
                                 opened -> LogSegment.in(opened, wanted, WalSegmentName.parse(segment))
                                         .flatMap(found -> shown(bench, found, filter)),
                                 opened -> Mono.fromRunnable(opened::close)),
-                        1)
+                        1))
                 .next()
                 .switchIfEmpty(Mono.error(() -> new StoreFailed(
                         "no repository has the segment " + segment, "`tidemark info` lists the archived WAL")));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.lag;
 
+import static io.tidemark.sinks.InTurn.inTurnDelayError;
+
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -99,7 +101,7 @@ public final class Followers implements Disposable {
     private Mono<Repository> source(ClusterSettings cluster) {
         return Flux.fromStream(
                         site.configuration().repositories(List.of()).stream().filter(RepositorySettings::required))
-                .concatMapDelayError(repository -> site.open(cluster, repository), 1)
+                .transform(inTurnDelayError(repository -> site.open(cluster, repository), 1))
                 .next();
     }
 

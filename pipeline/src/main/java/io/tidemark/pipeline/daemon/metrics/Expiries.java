@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
@@ -52,7 +54,7 @@ final class Expiries {
         return Flux.fromIterable(site.configuration().keys().providers().values())
                 .ofType(KeyProviderSettings.InKmip.class)
                 .map(site::kmip)
-                .concatMap(
+                .transform(inTurn(
                         service -> Flux.concat(
                                 first(
                                         service,
@@ -65,13 +67,13 @@ final class Expiries {
                                         service,
                                         SERVER,
                                         Flux.fromIterable(service.hosts())
-                                                .concatMap(
+                                                .transform(inTurn(
                                                         host -> service.examine(host)
                                                                 .flatMapIterable(report -> report.serverCertificates())
                                                                 .map(CertificateFacts::notAfter)
                                                                 .onErrorComplete(),
-                                                        1))),
-                        1);
+                                                        1)))),
+                        1));
     }
 
     private static Flux<Expiry> first(KmipService service, String what, Flux<Instant> ends) {
@@ -88,11 +90,11 @@ final class Expiries {
 
     private Flux<Expiry> ofVault() {
         return Flux.defer(() -> Flux.fromIterable(site.keys().vaults()))
-                .concatMap(
+                .transform(inTurn(
                         vault -> vault.examine()
                                 .flatMapMany(report -> ofReport(vault, report))
                                 .onErrorComplete(),
-                        1);
+                        1));
     }
 
     private Flux<Expiry> ofReport(VaultKeyProvider vault, VaultReport report) {
@@ -107,7 +109,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofBuckets() {
-        return Flux.fromIterable(site.configuration().repositories().values()).concatMap(this::ofBucket, 1);
+        return Flux.fromIterable(site.configuration().repositories().values()).transform(inTurn(this::ofBucket, 1));
     }
 
     private Flux<Expiry> ofBucket(RepositorySettings repository) {

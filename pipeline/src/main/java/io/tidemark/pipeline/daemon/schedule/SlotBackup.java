@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.schedule;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
@@ -80,7 +82,7 @@ final class SlotBackup implements SlotWork {
     /** Returns the first slot for which no node has taken a backup; empty if none is missing. */
     private static Mono<Slot> missing(Repository repository, List<Slot> due) {
         return Systems.of(repository.store())
-                .concatMap(system -> WholeBackups.of(repository.objects(), system), 1)
+                .transform(inTurn(system -> WholeBackups.of(repository.objects(), system), 1))
                 .flatMapIterable(headers -> headers)
                 .collectList()
                 .flatMapIterable(headers -> due.stream()
@@ -116,10 +118,10 @@ final class SlotBackup implements SlotWork {
      */
     private Mono<Outcome> elsewhere(Repository repository, Slot slot, String own) {
         return Systems.of(repository.store())
-                .concatMap(
+                .transform(inTurn(
                         system -> RunningBackups.of(
                                 repository.objects(), system, service.clock().instant()),
-                        1)
+                        1))
                 .filter(intent -> slot.name().equals(intent.slot()))
                 .map(intent -> intent.node().toString())
                 .filter(node -> !own.isEmpty() && !node.equals(own))

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.BackupPlan;
@@ -136,7 +138,7 @@ public final class BackupOperation {
     public Mono<Finished> run(OnlineBackup.Request request, Progress progress) {
         return alone(id -> online(request, progress, id)
                         .flatMap(backup -> backup.run(system -> Flux.fromIterable(opened)
-                                .concatMap(repository -> Systems.requireAdmitted(repository.store(), system))
+                                .transform(inTurn(repository -> Systems.requireAdmitted(repository.store(), system)))
                                 .then())))
                 .flatMap(this::finished);
     }
@@ -272,7 +274,7 @@ public final class BackupOperation {
      */
     private Mono<Void> indexed() {
         return Flux.fromIterable(opened)
-                .concatMap(repository -> IndexKeeper.update(repository, MOST_INDEXED), 1)
+                .transform(inTurn(repository -> IndexKeeper.update(repository, MOST_INDEXED), 1))
                 .then()
                 .timeout(INDEX_PATIENCE, site.cpu())
                 .onErrorResume(later -> Mono.empty());
@@ -289,17 +291,17 @@ public final class BackupOperation {
         return !expire.isSet() || !sound
                 ? Mono.just(List.of())
                 : Flux.fromIterable(opened)
-                        .concatMap(
+                        .transform(inTurn(
                                 repository -> expire.run(repository, Expiry.Mode.EXPIRE)
                                         .map(report -> new Expired(repository.name(), report, null))
                                         .onErrorResume(why -> Mono.just(new Expired(repository.name(), null, why))),
-                                1)
+                                1))
                         .collectList();
     }
 
     private Mono<Finished> locked(BackupResult result, List<Expired> expiry) {
         return Flux.fromIterable(opened)
-                .concatMap(repository -> new LockExtension(site.clock()).run(repository), 1)
+                .transform(inTurn(repository -> new LockExtension(site.clock()).run(repository), 1))
                 .collectList()
                 .map(locks -> new Finished(result, expiry, locks));
     }

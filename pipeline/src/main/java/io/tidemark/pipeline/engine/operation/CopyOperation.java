@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
@@ -92,12 +94,12 @@ public final class CopyOperation {
         return Mono.defer(() -> {
             List<Throwable> failures = new ArrayList<>();
             return Flux.fromIterable(sources)
-                    .concatMap(
+                    .transform(inTurn(
                             settings -> site.open(cluster, settings).onErrorResume(failure -> {
                                 failures.add(failure);
                                 return Mono.empty();
                             }),
-                            1)
+                            1))
                     .next()
                     .switchIfEmpty(Mono.defer(() -> Mono.error(failures.get(0))));
         });

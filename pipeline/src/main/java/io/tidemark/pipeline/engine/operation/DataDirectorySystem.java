@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
@@ -38,7 +40,8 @@ public final class DataDirectorySystem {
                 .flatMapMany(system -> system.isEmpty()
                         ? Flux.empty()
                         : Flux.fromIterable(repositories)
-                                .concatMap(repository -> Systems.requireAdmitted(repository.store(), system.get())))
+                                .transform(inTurn(
+                                        repository -> Systems.requireAdmitted(repository.store(), system.get()))))
                 .then();
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -68,7 +70,7 @@ public final class ExpireOperation {
         return Flux.defer(() -> {
             AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
             return Flux.fromIterable(repositories)
-                    .concatMap(
+                    .transform(inTurn(
                             settings -> Mono.usingWhen(
                                             site.open(cluster, settings),
                                             work,
@@ -77,7 +79,7 @@ public final class ExpireOperation {
                                         first.compareAndSet(null, failure);
                                         return Mono.empty();
                                     }),
-                            1)
+                            1))
                     .concatWith(Mono.defer(() -> {
                         Throwable failure = first.get();
                         return failure == null ? Mono.empty() : Mono.error(failure);

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -45,7 +47,7 @@ public final class OpenedRepositories {
         return Mono.defer(() -> {
             List<Repository> opened = new ArrayList<>();
             return Flux.fromIterable(site.configuration().repositories(List.of()))
-                    .concatMap(settings -> open(settings, opened))
+                    .transform(inTurn(settings -> open(settings, opened)))
                     .then(Mono.<List<Repository>>fromSupplier(() -> requireOne(opened)))
                     .doOnError(error -> opened.forEach(Repository::close))
                     .doOnCancel(() -> opened.forEach(Repository::close));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -107,7 +109,7 @@ public final class RestoreOperation {
     public Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement) {
         List<Throwable> failures = new ArrayList<>();
         return Flux.fromIterable(site.configuration().repositories(request.repositories()))
-                .concatMap(
+                .transform(inTurn(
                         settings -> Mono.usingWhen(
                                         opening(request, settings),
                                         opened -> TurningPointSearch.find(
@@ -117,7 +119,7 @@ public final class RestoreOperation {
                                     failures.add(failure);
                                     return Mono.empty();
                                 }),
-                        1)
+                        1))
                 .next()
                 .switchIfEmpty(Mono.error(() -> failures.stream()
                         .filter(RefusedForSafety.class::isInstance)

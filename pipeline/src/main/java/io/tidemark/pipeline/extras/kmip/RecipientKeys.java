@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.message.attribute.Attribute;
 import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
@@ -35,7 +37,7 @@ final class RecipientKeys {
     Mono<Void> requireNone(KmipService service, Entry key, String command) {
         return Flux.fromIterable(settings.recipients())
                 .ofType(OfProvider.class)
-                .concatMap(recipient -> require(recipient, service, key, command))
+                .transform(inTurn(recipient -> require(recipient, service, key, command)))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.client.HostReport;
 import io.tidemark.kmip.client.KmipHost;
@@ -49,7 +51,7 @@ public final class ServerDiagnosis {
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty())
                 .flatMapMany(ours ->
-                        Flux.fromIterable(service.hosts()).concatMap(host -> host(host, ours.orElse(null)), 1));
+                        Flux.fromIterable(service.hosts()).transform(inTurn(host -> host(host, ours.orElse(null)), 1)));
     }
 
     private Mono<Host> host(KmipHost host, @Nullable CertificateFacts ours) {

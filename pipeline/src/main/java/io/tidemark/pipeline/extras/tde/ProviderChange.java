@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -121,13 +123,13 @@ public final class ProviderChange {
             requireRing(dataDirectory.resolve(ring.path()));
         }
         return Flux.fromIterable(plan.inUse())
-                .concatMap(header -> principals
+                .transform(inTurn(header -> principals
                         .fetchByName(header, plan.changed())
                         .map(key -> {
                             try (key) {
                                 return Map.entry(header.info().name(), key.check());
                             }
-                        }))
+                        })))
                 .collect(LinkedHashMap::new, (all, one) -> all.put(one.getKey(), one.getValue()));
     }
 

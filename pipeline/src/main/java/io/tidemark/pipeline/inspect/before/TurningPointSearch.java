@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.before;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
@@ -74,10 +76,10 @@ public final class TurningPointSearch {
         return removals.newestFirst(path.spans(), statement.wanted())
                 .filter(statement::isOf)
                 .take(1 + MOST_OTHERS)
-                .concatMap(
+                .transform(inTurn(
                         removed -> removals.lastPositionWith(path.spans(), removed)
                                 .map(position -> new TurningPoint.Other(removed, position)),
-                        1)
+                        1))
                 .collectList()
                 .flatMap(found -> found.isEmpty() ? nothing(statement) : turningPoint(found));
     }
@@ -111,8 +113,8 @@ public final class TurningPointSearch {
         Lsn first = from.position().alignedDown(log.segmentSize().bytes());
         Later later = new Later();
         return log.search(behind(first), LogSpan.Order.OLDEST_FIRST, facts -> facts.ends() != null)
-                .concatMap(
-                        found -> isAround(found.segment(), from) ? exactly(found, from, later) : add(found, later), 1)
+                .transform(inTurn(
+                        found -> isAround(found.segment(), from) ? exactly(found, from, later) : add(found, later), 1))
                 .then(Mono.just(later));
     }
 

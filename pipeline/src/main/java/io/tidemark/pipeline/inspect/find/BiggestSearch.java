@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -47,7 +49,7 @@ final class BiggestSearch {
                         facts -> !facts.transactions().isEmpty()))
                 .doOnNext(this::add)
                 .thenMany(Flux.defer(() -> Flux.fromIterable(biggest(MOST_HELD))))
-                .concatMap(sum -> new TransactionSearch(log, path).next(sum.xid(), sum.from()), 1)
+                .transform(inTurn(sum -> new TransactionSearch(log, path).next(sum.xid(), sum.from()), 1))
                 // The first and the last segment may also contain transactions outside of the window.
                 .filter(found -> found.time() == null || window.contains(found.time()))
                 .take(most);

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -104,7 +106,7 @@ public final class LogSearch {
     private Mono<LogFacts.Ends> end(Order order) {
         return Flux.fromIterable(paths)
                 .take(1)
-                .concatMap(path -> search(path.spans(), order, facts -> facts.ends() != null), 1)
+                .transform(inTurn(path -> search(path.spans(), order, facts -> facts.ends() != null), 1))
                 .next()
                 .mapNotNull(found -> found.facts().ends());
     }
@@ -113,10 +115,10 @@ public final class LogSearch {
     public Mono<Instant> lastCommit() {
         return Flux.fromIterable(paths)
                 .take(1)
-                .concatMap(
+                .transform(inTurn(
                         path -> search(path.spans(), Order.NEWEST_FIRST, facts -> hasCommit(facts, Instant.MAX))
-                                .concatMap(found -> lastCommit(path, found), 1),
-                        1)
+                                .transform(inTurn(found -> lastCommit(path, found), 1)),
+                        1))
                 .next();
     }
 
@@ -137,7 +139,7 @@ public final class LogSearch {
     /** Returns the commits that are next to a time, ordered by time: at most {@code most} before and {@code most} after it. */
     public Mono<List<LogEvent>> commits(Instant time, int most) {
         return Flux.fromIterable(paths)
-                .concatMap(path -> near(path, new NearestCommits(time, most, path)), 1)
+                .transform(inTurn(path -> near(path, new NearestCommits(time, most, path)), 1))
                 .collectList()
                 .map(near ->
                         NearestCommits.of(near, most).stream().map(this::along).toList());
@@ -152,13 +154,13 @@ public final class LogSearch {
         return Flux.fromIterable(paths)
                 .filter(path -> segments > 0 && path.contains(earlier) && path.contains(later))
                 .take(1)
-                .concatMap(
+                .transform(inTurn(
                         path -> log.search(
                                         path.between(from, from.plus(segments * size.bytes()), size),
                                         Order.OLDEST_FIRST,
                                         LogQuestion.ANYTHING)
                                 .count(),
-                        1)
+                        1))
                 .next()
                 .map(there -> there == segments)
                 .defaultIfEmpty(true);
@@ -171,7 +173,7 @@ public final class LogSearch {
     private Mono<NearestCommits> near(ArchivedPath path, NearestCommits near) {
         LogQuestion before = facts -> hasCommit(facts, near.time());
         return search(path.own(), Order.NEWEST_FIRST, before)
-                .concatMap(found -> read(found, near), 1)
+                .transform(inTurn(found -> read(found, near), 1))
                 .takeUntil(found -> near.isFullBefore())
                 .map(SegmentLog::segment)
                 .reduce((newest, older) -> newest)
@@ -180,7 +182,7 @@ public final class LogSearch {
                 .flatMapMany(rest -> near.isFullAfter()
                         ? Flux.empty()
                         : search(rest, Order.OLDEST_FIRST, facts -> hasCommit(facts, Instant.MAX)))
-                .concatMap(found -> read(found, near), 1)
+                .transform(inTurn(found -> read(found, near), 1))
                 .takeUntil(found -> near.isFullAfter())
                 .then(Mono.just(near));
     }
@@ -250,7 +252,8 @@ public final class LogSearch {
     public Mono<List<LogEvent>> losses(WantedName wanted, TimeWindow window, int most, Scheduler cpu) {
         LossSearch search = new LossSearch(log, objects, cpu);
         return Flux.fromIterable(paths)
-                .concatMap(path -> search.newestFirst(path, wanted, window).take(most), 1)
+                .transform(
+                        inTurn(path -> search.newestFirst(path, wanted, window).take(most), 1))
                 .transform(events -> lastOf(events, most))
                 .single();
     }
@@ -269,7 +272,7 @@ public final class LogSearch {
      */
     public Mono<List<WrittenTransaction>> transactions(long xid) {
         return Flux.fromIterable(paths)
-                .concatMap(path -> new TransactionSearch(log, path).of(xid), 1)
+                .transform(inTurn(path -> new TransactionSearch(log, path).of(xid), 1))
                 .map(this::along)
                 .distinct(WrittenTransaction::last)
                 .sort(Comparator.comparing(found -> found.last().lsn()))
@@ -279,7 +282,7 @@ public final class LogSearch {
     /** Returns the transactions that wrote the most WAL in a period, ordered by where they ended in the log. */
     public Mono<List<WrittenTransaction>> biggest(TimeWindow window, int most) {
         return Flux.fromIterable(paths)
-                .concatMap(path -> new BiggestSearch(log, path).in(window, most), 1)
+                .transform(inTurn(path -> new BiggestSearch(log, path).in(window, most), 1))
                 .map(this::along)
                 .distinct(WrittenTransaction::last)
                 .sort(Comparator.comparingLong(WrittenTransaction::bytes).reversed())
@@ -297,12 +300,12 @@ public final class LogSearch {
     /** Returns the newest events of all paths, ordered by time. */
     Mono<List<LogEvent>> newest(LogQuestion question, Reading reading, int most) {
         return Flux.fromIterable(paths)
-                .concatMap(
+                .transform(inTurn(
                         path -> search(path.own(), Order.NEWEST_FIRST, question)
-                                .concatMap(found -> reading.in(path, found), 1)
+                                .transform(inTurn(found -> reading.in(path, found), 1))
                                 .concatMapIterable(events -> reversed(events))
                                 .take(most),
-                        1)
+                        1))
                 .transform(events -> lastOf(events, most))
                 .single();
     }

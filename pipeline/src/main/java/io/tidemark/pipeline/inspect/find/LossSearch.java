@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.SealedObjects;
@@ -35,13 +37,13 @@ final class LossSearch {
     Flux<LogEvent> newestFirst(ArchivedPath path, WantedName wanted, TimeWindow window) {
         return needed(path, window.from())
                 .flatMapMany(from -> removals.newestFirst(path.between(from, new Lsn(-1), log.segmentSize()), wanted))
-                .concatMap(removed -> time(removed).map(time -> new Timed(removed, time)), 1)
+                .transform(inTurn(removed -> time(removed).map(time -> new Timed(removed, time)), 1))
                 .takeWhile(timed -> !timed.time().isBefore(window.from()))
                 .filter(timed -> window.contains(timed.time()))
-                .concatMap(
+                .transform(inTurn(
                         timed -> removals.lastPositionWith(path.spans(), timed.removed())
                                 .flatMapIterable(lsn -> events(path, timed, lsn)),
-                        1);
+                        1));
     }
 
     /** Returns where the search must begin: at the last backup before the window, because it has the names of the relations. */

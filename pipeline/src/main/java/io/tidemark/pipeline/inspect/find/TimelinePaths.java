@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
@@ -28,7 +30,7 @@ public final class TimelinePaths {
         return Flux.fromIterable(spans)
                 .map(LogSpan::timeline)
                 .filter(timeline -> !timeline.equals(TimelineId.FIRST))
-                .concatMap(timeline -> history(objects, log.system(), timeline), 1)
+                .transform(inTurn(timeline -> history(objects, log.system(), timeline), 1))
                 .collectMap(TimelineHistory::timeline)
                 .map(histories -> ArchivedPath.all(spans, histories, log.segmentSize()));
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -70,7 +72,7 @@ final class TransactionSearch {
 
         Mono<TransactionEnd.Found> search() {
             return log.search(path.between(from, new Lsn(-1), size), Order.OLDEST_FIRST, this::mayBeIn)
-                    .concatMap(this::take, 1)
+                    .transform(inTurn(this::take, 1))
                     .takeUntil(found -> end.isFound())
                     .then(Mono.defer(this::readWaiting))
                     .then(Mono.defer(this::behind))
@@ -113,8 +115,8 @@ final class TransactionSearch {
                                     Order.OLDEST_FIRST,
                                     facts -> facts.isCut(LogFacts.Part.ENDS))
                             .take(MOST_BEHIND)
-                            .concatMap(
-                                    found -> log.records(found.segment(), end).then(Mono.just(found)), 1)
+                            .transform(inTurn(
+                                    found -> log.records(found.segment(), end).then(Mono.just(found)), 1))
                             .takeUntil(found -> end.isFound())
                             .then();
         }
@@ -139,7 +141,7 @@ final class TransactionSearch {
                         facts -> facts.xids() != null
                                 && facts.xids().least() <= greatest
                                 && facts.xids().greatest() >= least)
-                .concatMap(found -> sum.add(found).thenReturn(found), 1)
+                .transform(inTurn(found -> sum.add(found).thenReturn(found), 1))
                 .then(Mono.fromSupplier(() -> new WrittenTransaction(
                         end.xid(),
                         end.outcome(),

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.gaps;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -101,11 +103,11 @@ public final class GapSearch {
                 .toList();
         return TimelinePaths.of(repository.objects(), log, spans)
                 .flatMapIterable(paths -> paths)
-                .concatMap(
+                .transform(inTurn(
                         path -> Flux.fromIterable(missing(path))
-                                .concatMap(gap -> judged(path, gap), 1)
+                                .transform(inTurn(gap -> judged(path, gap), 1))
                                 .collectList(),
-                        1)
+                        1))
                 .collectList()
                 .map(this::report);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.Facts;
@@ -48,7 +50,7 @@ final class CaptureReading {
                                         .flatMap(this::read, KeyAudit.concurrency(repository)),
                                 Flux.fromIterable(objects)
                                         .filter(object -> object.sizeBytes() > LARGE_BYTES)
-                                        .concatMap(this::read, 1))
+                                        .transform(inTurn(this::read, 1)))
                         .collectList())
                 .map(CaptureReading::known);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Repository;
@@ -71,12 +73,12 @@ public final class KeyAudit {
     private static Flux<AuditedSystem> systems(
             Repository repository, BiFunction<SystemAudit, Captured, Mono<AuditedSystem>> work) {
         return Systems.of(repository.store())
-                .concatMap(
+                .transform(inTurn(
                         system -> new CaptureReading(repository, system)
                                 .all()
                                 .flatMap(captured ->
                                         work.apply(new SystemAudit(repository, system, captured), captured)),
-                        1);
+                        1));
     }
 
     /** Returns how many objects are read at once. */

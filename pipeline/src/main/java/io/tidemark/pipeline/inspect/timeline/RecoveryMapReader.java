@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.timeline;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
@@ -40,10 +42,10 @@ public final class RecoveryMapReader {
                         new RepositoryInventory().of(repository),
                         new KeyAudit().brief(repository).collectList())
                 .flatMap(both -> Flux.fromIterable(both.getT1().systems())
-                        .concatMap(
+                        .transform(inTurn(
                                 system ->
                                         system(repository, system).map(lanes -> KeyRotations.into(lanes, both.getT2())),
-                                1)
+                                1))
                         .collectList())
                 .map(this::joined);
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.timeline;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -165,11 +167,11 @@ final class SystemReader {
 
     private Mono<Map<TimelineId, RecoveryMap.Fork>> forks(ReplayableWal replayable) {
         return Flux.fromIterable(replayable.timelines())
-                .concatMap(
+                .transform(inTurn(
                         timeline -> Mono.justOrEmpty(replayable.parent(timeline))
                                 .flatMap(left -> new ForkReader(log, replayable, timeline, left).fork())
                                 .map(fork -> Map.entry(timeline, fork)),
-                        1)
+                        1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue);
     }
 

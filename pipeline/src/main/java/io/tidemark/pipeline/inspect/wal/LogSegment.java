@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.wal;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -52,7 +54,7 @@ public final class LogSegment {
     public static Mono<LogSegment> in(Repository repository, @Nullable SystemIdentifier wanted, WalSegmentName name) {
         return Systems.of(repository.store())
                 .filter(system -> wanted == null || system.equals(wanted))
-                .concatMap(system -> ofSystem(repository, system, name), 1)
+                .transform(inTurn(system -> ofSystem(repository, system, name), 1))
                 .takeLast(1)
                 .next();
     }

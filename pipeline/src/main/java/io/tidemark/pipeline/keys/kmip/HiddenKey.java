@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.message.attribute.Attribute;
@@ -38,13 +40,13 @@ public record HiddenKey(String name, UniqueIdentifier id, Storage where) {
                         // Cosmian ignores the Storage Status Mask, but shows destroyed keys if the search asks for
                         // their state.
                         new Locate(live.criteria().with(Attribute.state(State.DESTROYED)), Locate.MOST, 0, null))
-                .concatMap(
+                .transform(inTurn(
                         question -> ask.apply(question)
                                 .onErrorResume(failure -> isTransient(failure) ? Mono.error(failure) : Mono.empty())
                                 .flatMapIterable(ids -> ids)
                                 .next()
                                 .map(id -> new HiddenKey(name, id, where(question))),
-                        1)
+                        1))
                 .next();
     }
 

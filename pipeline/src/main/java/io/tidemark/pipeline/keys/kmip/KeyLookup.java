@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.message.attribute.Attribute;
 import io.tidemark.kmip.message.attribute.AttributeName;
@@ -218,7 +220,7 @@ public final class KeyLookup {
 
     private Mono<Boolean> isNamedTwice(Attributes attributes) {
         return Flux.fromIterable(attributes.names())
-                .concatMap(this::ids, 1)
+                .transform(inTurn(this::ids, 1))
                 .any(ids -> ids.size() > 1)
                 .onErrorReturn(KeysFailed.class, false);
     }

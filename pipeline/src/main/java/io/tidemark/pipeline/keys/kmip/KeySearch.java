@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.UniqueIdentifier;
@@ -137,7 +139,7 @@ final class KeySearch {
 
     private Mono<FetchedKey> several(List<UniqueIdentifier> ids, KeyReference reference) {
         return Flux.fromIterable(ids)
-                .concatMap(id -> candidate(id, reference), 1)
+                .transform(inTurn(id -> candidate(id, reference), 1))
                 .collectList()
                 .flatMap(candidates -> {
                     Candidate chosen = chosen(candidates, reference);

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.message.attribute.Attribute;
@@ -198,12 +200,12 @@ final class KmipKeyCreation {
 
     private Mono<Outcome> several(List<UniqueIdentifier> ids, KeyReference reference) {
         return Flux.fromIterable(ids)
-                .concatMap(
+                .transform(inTurn(
                         id -> reading.found(id, reference)
                                 .map(Attributes::state)
                                 .map(state ->
                                         id + " (" + state.map(StateWords::of).orElse("state not told") + ")"),
-                        1)
+                        1))
                 .collect(ArrayList<String>::new, ArrayList::add)
                 .flatMap(found -> Mono.error(new KeysFailed(
                         Reason.AMBIGUOUS,

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.convert;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.archive.AsFoundConversion;
 import io.tidemark.pipeline.archive.AsFoundConversion.Outcome;
 import io.tidemark.pipeline.catalog.Repository;
@@ -46,7 +48,8 @@ public final class Convert {
     /** Counts the segments without a normal form. It reads only names; it opens and writes nothing. */
     public Mono<ConvertReport> plan(Repository repository) {
         return Systems.of(repository.store())
-                .concatMap(system -> AsFoundObject.of(repository, system).bufferUntilChanged(AsFoundObject::segment), 1)
+                .transform(inTurn(
+                        system -> AsFoundObject.of(repository, system).bufferUntilChanged(AsFoundObject::segment), 1))
                 .collect(() -> new Count(repository.name()), Count::plan)
                 .map(Count::report);
     }
@@ -56,7 +59,7 @@ public final class Convert {
         return Mono.defer(() -> {
             Count count = new Count(repository.name());
             return Systems.of(repository.store())
-                    .concatMap(system -> converted(repository, system, count), 1)
+                    .transform(inTurn(system -> converted(repository, system, count), 1))
                     .then(Mono.fromSupplier(count::report));
         });
     }
@@ -78,7 +81,7 @@ public final class Convert {
         count.segment();
         return agreed.onErrorResume(KeysFailed.class, eachTellsItself -> Mono.empty())
                 .thenMany(Flux.fromIterable(same))
-                .concatMap(one -> converted(conversion, one, count), 1)
+                .transform(inTurn(one -> converted(conversion, one, count), 1))
                 .then()
                 .onErrorResume(
                         Unreadable::isDamaged,

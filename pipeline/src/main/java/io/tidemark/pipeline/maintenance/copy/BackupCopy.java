@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -105,9 +107,9 @@ final class BackupCopy {
      */
     private Mono<Void> whereItIsWanted(Mono<Void> work) {
         return Flux.just(route.from(), route.to())
-                .concatMap(repository -> RemovalMarks.of(repository.objects(), system, header.label())
+                .transform(inTurn(repository -> RemovalMarks.of(repository.objects(), system, header.label())
                         .filter(removal -> removal.phase() != RemovalMarks.Phase.KEPT)
-                        .map(removal -> "it is being removed in " + repository))
+                        .map(removal -> "it is being removed in " + repository)))
                 .next()
                 .doOnNext(why -> route.count().leftOut(header.label(), why))
                 .hasElement()
@@ -121,10 +123,10 @@ final class BackupCopy {
                     .map(pack -> ObjectNames.pack(system, pack.label(), pack.number()))
                     .collect(Collectors.toSet());
             return Flux.fromIterable(labels(packs))
-                    .concatMap(
+                    .transform(inTurn(
                             label -> Missing.of(
                                     route.from().store(), route.to().store(), ObjectNames.packPrefix(system, label)),
-                            1)
+                            1))
                     .filter(object ->
                             named.contains(object.name()) && route.share().has(object.name()));
         });
@@ -149,7 +151,8 @@ final class BackupCopy {
                 })
                 .map(segment -> ObjectNames.runPrefix(system, segment))
                 .distinctUntilChanged()
-                .concatMap(run -> Missing.of(route.from().store(), route.to().store(), run), 1)
+                .transform(inTurn(
+                        run -> Missing.of(route.from().store(), route.to().store(), run), 1))
                 .filter(object -> {
                     WalSegmentName segment = ObjectNames.parse(object.name())
                             .map(CatalogName::walSegment)

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -58,10 +60,10 @@ public final class Copy {
         return Mono.defer(() -> {
             Route route = route(from, to, share, Progress.silent());
             return systems(route)
-                    .concatMap(
+                    .transform(inTurn(
                             system -> route.planned(beforeBackups(route, system))
                                     .then(backups(route, system, BackupCopy::plan)),
-                            1)
+                            1))
                     .then(Mono.fromSupplier(() -> report(route)));
         });
     }
@@ -76,10 +78,10 @@ public final class Copy {
             Route route = route(from, to, share, progress);
             return generations(from, to)
                     .thenMany(systems(route))
-                    .concatMap(
+                    .transform(inTurn(
                             system -> route.copied(beforeBackups(route, system))
                                     .then(backups(route, system, BackupCopy::run)),
-                            1)
+                            1))
                     .then(Mono.fromSupplier(() -> report(route)));
         });
     }
@@ -99,9 +101,9 @@ public final class Copy {
             return generations(from, to)
                     .then(expired(from, to, system))
                     .flatMapMany(expired -> Flux.fromIterable(all)
-                            .concatMap(prefix -> Missing.of(from.store(), to.store(), prefix), 1)
+                            .transform(inTurn(prefix -> Missing.of(from.store(), to.store(), prefix), 1))
                             .filter(object -> isKnown(route, object) && isWanted(expired, object)))
-                    .concatMap(route::copied, 1)
+                    .transform(inTurn(route::copied, 1))
                     .then(Mono.fromSupplier(() -> report(route)));
         });
     }
@@ -149,10 +151,10 @@ public final class Copy {
     private static Flux<StoredObject> beforeBackups(Route route, SystemOf system) {
         return expired(route.from(), route.to(), system.system())
                 .flatMapMany(expired -> Flux.fromIterable(BEFORE_BACKUPS)
-                        .concatMap(
+                        .transform(inTurn(
                                 part -> Missing.of(
                                         route.from().store(), route.to().store(), system.system() + "/" + part + "/"),
-                                1)
+                                1))
                         .filter(object -> route.share().has(object.name())
                                 && isKnown(route, object)
                                 && isWanted(expired, object)));
@@ -160,12 +162,12 @@ public final class Copy {
 
     private static Mono<List<ExpiredWal>> expired(Repository from, Repository to, SystemIdentifier system) {
         return Flux.just(from, to)
-                .concatMap(
+                .transform(inTurn(
                         repository -> WalLedger.of(repository.objects(), system)
                                 // An archiver may not have the permission to read the list of expired WAL. Then some
                                 // expired WAL is copied too.
                                 .onErrorResume(AccessRefused.class, unknown -> Mono.empty()),
-                        1)
+                        1))
                 .collectList();
     }
 
@@ -189,7 +191,7 @@ public final class Copy {
 
     private static Mono<Void> backups(Route route, SystemOf system, Function<BackupCopy, Mono<Void>> work) {
         return Flux.fromIterable(system.backups())
-                .concatMap(backup -> backup(route, system, backup).flatMap(work), 1)
+                .transform(inTurn(backup -> backup(route, system, backup).flatMap(work), 1))
                 .then();
     }
 

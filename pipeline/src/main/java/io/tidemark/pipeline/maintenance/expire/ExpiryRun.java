@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
@@ -101,17 +103,18 @@ final class ExpiryRun {
         return interrupted()
                 .then(newestWhole(decision, whole))
                 .flatMap(newest -> Flux.fromIterable(decision.verdicts())
-                        .concatMap(verdict -> judged(found(whole, verdict.backup()), verdict, newest.orElse(null)), 1)
+                        .transform(inTurn(
+                                verdict -> judged(found(whole, verdict.backup()), verdict, newest.orElse(null)), 1))
                         .then(newest.isEmpty() ? Mono.empty() : Mono.defer(() -> swept(decision))));
     }
 
     private Mono<Void> interrupted() {
         return Flux.fromIterable(info.systems())
-                .concatMap(
+                .transform(inTurn(
                         system -> new StaleBackups(repository, writer, deletion.mode())
                                 .givenUp(system, over())
                                 .doOnNext(labels -> givenUp.put(system.system(), labels)),
-                        1)
+                        1))
                 .then();
     }
 
@@ -126,13 +129,13 @@ final class ExpiryRun {
                 .sorted(Comparator.comparing(DatedBackup::stopped).reversed())
                 .toList();
         return Flux.fromIterable(newestFirst)
-                .concatMap(backup -> faults(found(whole, backup))
+                .transform(inTurn(backup -> faults(found(whole, backup))
                         .flatMap(faults -> faults.isEmpty()
                                 ? Mono.just(backup)
                                 : Mono.<DatedBackup>fromRunnable(() -> deletion.count()
                                         .problem(
                                                 "what is older than backup " + backup.label(),
-                                                "that backup " + faults.get(0)))))
+                                                "that backup " + faults.get(0))))))
                 .next()
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty());
@@ -267,11 +270,11 @@ final class ExpiryRun {
     private Mono<Void> swept(RetentionDecision decision) {
         return Flux.fromIterable(info.systems())
                 .filter(system -> !unreadable.contains(system.system()))
-                .concatMap(
+                .transform(inTurn(
                         system -> new Sweep(repository, system, deletion)
                                 .run(removedNow(system), givenUp.getOrDefault(system.system(), List.of()), over())
                                 .then(Mono.defer(() -> wal(system, decision))),
-                        1)
+                        1))
                 .then();
     }
 

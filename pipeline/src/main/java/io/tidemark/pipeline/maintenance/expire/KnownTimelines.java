@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -35,8 +37,8 @@ final class KnownTimelines {
     /** If a history or a time cannot be read, it counts as unknown. The policy then keeps more. */
     Mono<List<KnownTimeline>> of(RootInfo info) {
         return Flux.fromIterable(info.systems())
-                .concatMap(system -> Flux.fromIterable(system.timelines())
-                        .flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1))
+                .transform(inTurn(system -> Flux.fromIterable(system.timelines())
+                        .flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1)))
                 .collectList();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -50,9 +52,9 @@ final class Sweep {
         return UnfinishedBackups.of(repository.objects(), id, over)
                 .flatMap(live -> NeededPacks.of(repository, id, live, removed))
                 .flatMap(needed -> Flux.fromIterable(removed)
-                        .concatMap(label -> manifest(label).then(swept(label, needed)), 1)
+                        .transform(inTurn(label -> manifest(label).then(swept(label, needed)), 1))
                         .thenMany(Flux.fromIterable(givenUp))
-                        .concatMap(label -> swept(label, needed), 1)
+                        .transform(inTurn(label -> swept(label, needed), 1))
                         .then());
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -125,7 +127,7 @@ final class WalExpiry {
                 .filter(name -> ObjectNames.parse(name)
                         .filter(parsed -> parsed instanceof CatalogName.ExpiredWal list && list.number() < before)
                         .isPresent())
-                .concatMap(name -> repository.store().delete(name), 1)
+                .transform(inTurn(name -> repository.store().delete(name), 1))
                 // old lists do no harm
                 .onErrorResume(io.tidemark.sinks.AccessRefused.class, kept -> Mono.empty())
                 .then();

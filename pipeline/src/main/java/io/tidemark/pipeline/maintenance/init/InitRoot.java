@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -100,14 +102,14 @@ record InitRoot(
                 .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
                 .ofType(CatalogName.KeysetGeneration.class)
                 .take(16)
-                .concatMap(
+                .transform(inTurn(
                         name -> GenerationStore.bytes(store, name.number())
                                 .map(Generation::parse)
                                 .map(Generation::cluster)
                                 // The generation is forged or damaged. If there is no other one, opening the keyset
                                 // reports it.
                                 .onErrorResume(RuntimeException.class, unreadable -> Mono.empty()),
-                        1)
+                        1))
                 .next()
                 .map(MaybeClaim::new)
                 .defaultIfEmpty(new MaybeClaim(null));

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -80,13 +82,13 @@ public final class Initialise {
      */
     public Mono<InitReport> run(List<InitTarget> targets, RecoveryKey recoveryKey) {
         return Flux.fromIterable(targets)
-                .concatMap(InitRoot::look, 1)
-                .concatMap(root -> admission.check(root.store()).thenReturn(root), 1)
+                .transform(inTurn(InitRoot::look, 1))
+                .transform(inTurn(root -> admission.check(root.store()).thenReturn(root), 1))
                 .collectList()
                 .flatMap(roots -> Mono.usingWhen(
                         keyset(roots, recoveryKey),
                         source -> Flux.fromIterable(roots)
-                                .concatMap(root -> complete(root, source), 1)
+                                .transform(inTurn(root -> complete(root, source), 1))
                                 .collectList()
                                 .map(made -> report(source, made)),
                         source -> Mono.fromRunnable(source::close)));
@@ -102,14 +104,14 @@ public final class Initialise {
         List<TidemarkException> failures = new ArrayList<>();
         return Flux.fromIterable(roots)
                 .filter(InitRoot::hasKeyset)
-                .concatMap(
+                .transform(inTurn(
                         root -> access.open(root.store(), root.assumedMarker())
                                 .map(opened -> new InitSource(root, opened))
                                 .onErrorResume(TidemarkException.class, failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
                                 }),
-                        1)
+                        1))
                 .reduce(Initialise::higher)
                 .doOnNext(source -> requireSameCluster(roots, source))
                 .switchIfEmpty(Mono.defer(() -> Mono.error(failures.get(0))));

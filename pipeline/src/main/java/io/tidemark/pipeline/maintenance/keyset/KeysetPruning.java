@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationStore;
@@ -38,16 +40,16 @@ public final class KeysetPruning {
      */
     public Mono<Pruned> plan(List<KeyRoot> roots) {
         return Flux.fromIterable(roots)
-                .concatMap(this::look, 1)
+                .transform(inTurn(this::look, 1))
                 .collectList()
                 .map(KeysetPruning::agreed)
                 .flatMap(looks -> Flux.fromIterable(looks)
-                        .concatMap(
+                        .transform(inTurn(
                                 look -> access.numbers(look.root().store())
                                         .flatMapIterable(numbers -> numbers)
                                         .filter(number -> number < look.number())
                                         .map(number -> new Deletion(look.root().name(), number)),
-                                1)
+                                1))
                         .collectList()
                         .map(deletions -> new Pruned(looks.get(0).number(), deletions)));
     }
@@ -56,14 +58,14 @@ public final class KeysetPruning {
     public Mono<Pruned> run(List<KeyRoot> roots) {
         return plan(roots)
                 .flatMap(plan -> Flux.fromIterable(plan.deletions())
-                        .concatMap(deletion -> store(roots, deletion), 1)
+                        .transform(inTurn(deletion -> store(roots, deletion), 1))
                         .then(Mono.just(plan)));
     }
 
     private static Mono<Void> store(List<KeyRoot> roots, Deletion deletion) {
         return Flux.fromIterable(roots)
                 .filter(root -> root.name().equals(deletion.repository()))
-                .concatMap(root -> root.store().delete(ObjectNames.generation(deletion.generation())))
+                .transform(inTurn(root -> root.store().delete(ObjectNames.generation(deletion.generation()))))
                 .then();
     }
 

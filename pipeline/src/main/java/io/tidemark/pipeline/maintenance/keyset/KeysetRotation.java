@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.crypto.keyset.SealingKeyset;
@@ -151,12 +153,12 @@ public final class KeysetRotation {
      */
     private Mono<Integer> free(Deciding deciding, int above) {
         return Flux.fromIterable(deciding.all())
-                .concatMap(
+                .transform(inTurn(
                         root -> access.numbers(root.store())
                                 .onErrorResume(
                                         StoreException.class,
                                         failure -> root == deciding.root() ? Mono.error(failure) : Mono.empty()),
-                        1)
+                        1))
                 .collect(HashSet<Integer>::new, Set::addAll)
                 .map(taken -> {
                     for (int number = above + 1; number <= above + REACH; number++) {
@@ -178,7 +180,7 @@ public final class KeysetRotation {
         GenerationCopy copy = new GenerationCopy(access, deciding.root().store(), deciding.marker());
         List<RotationReport.Behind> behind = new ArrayList<>();
         return Flux.fromIterable(deciding.others())
-                .concatMap(
+                .transform(inTurn(
                         root -> requireSameCluster(deciding, root)
                                 .thenMany(copy.run(root.store(), last))
                                 .count()
@@ -188,7 +190,7 @@ public final class KeysetRotation {
                                     return Mono.just(0L);
                                 })
                                 .onErrorMap(failure -> unreached(root, last, failure)),
-                        1)
+                        1))
                 .reduce(0L, Long::sum)
                 .map(copied -> new Spread(copied, behind));
     }

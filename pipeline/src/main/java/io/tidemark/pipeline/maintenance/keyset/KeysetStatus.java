@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.keys.KeysetAccess;
@@ -57,7 +59,7 @@ public final class KeysetStatus {
 
     /** Returns one result for each repository, in the given order. A repository that fails gives a result with its failure. */
     public Flux<Root> of(List<KeyRoot> roots) {
-        return Flux.fromIterable(roots).concatMap(this::of, 1);
+        return Flux.fromIterable(roots).transform(inTurn(this::of, 1));
     }
 
     private Mono<Root> of(KeyRoot root) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import java.util.List;
@@ -29,11 +31,11 @@ public final class RecipientStandings {
     /** Returns one result for each configured recipient, in the configured order. */
     public Mono<List<Standing>> among(List<Recipient> recipients) {
         return Flux.fromIterable(configured)
-                .concatMap(
+                .transform(inTurn(
                         choice -> choice.standing(recipients)
                                 .map(standing -> new Standing(choice.described(), standing, null))
                                 .onErrorResume(failure -> Mono.just(new Standing(choice.described(), null, failure))),
-                        1)
+                        1))
                 .collectList();
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.archive.AsFoundConversion;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -68,7 +70,7 @@ public final class ConvertedWal {
             RepairCount count = new RepairCount();
             Left left = new Left();
             return Systems.of(repository.store())
-                    .concatMap(system -> ofSystem(repository, system, count, left), 1)
+                    .transform(inTurn(system -> ofSystem(repository, system, count, left), 1))
                     .then(Mono.fromSupplier(() -> {
                         left.tell(count);
                         return count.report(repository.name());
@@ -166,7 +168,7 @@ public final class ConvertedWal {
         Mono<Void> work = mode == Repair.Mode.DRY_RUN
                 ? Mono.empty()
                 : Flux.just(object.stored().name(), note)
-                        .concatMap(name -> repository.store().delete(name), 1)
+                        .transform(inTurn(name -> repository.store().delete(name), 1))
                         .then();
         return work.then(Mono.fromRunnable(() -> count.object(object.stored())));
     }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -96,15 +98,15 @@ final class InterruptedBackup {
     private Mono<Void> deleted(Repair.Mode mode) {
         count.backup(label());
         return leftovers
-                .of(unstoredPacks().concatMap(name -> repository.store().leftovers(name), 1))
+                .of(unstoredPacks().transform(inTurn(name -> repository.store().leftovers(name), 1)))
                 .thenMany(Flux.just(ObjectNames.packPrefix(system, label()), ObjectNames.intentPrefix(system, label())))
-                .concatMap(
+                .transform(inTurn(
                         prefix -> repository
                                 .store()
                                 .list(prefix)
                                 .flatMap(object -> deleted(object, mode), AT_ONCE)
                                 .then(),
-                        1)
+                        1))
                 .then();
     }
 

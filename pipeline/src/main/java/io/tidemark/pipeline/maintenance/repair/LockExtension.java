@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -74,7 +76,7 @@ public final class LockExtension {
                 new RepositoryInventory()
                         .of(repository)
                         .flatMapIterable(info -> info.systems())
-                        .concatMap(system -> ofSystem(repository, system), 1));
+                        .transform(inTurn(system -> ofSystem(repository, system), 1)));
     }
 
     private static Flux<ObjectName> ofSystem(Repository repository, SystemOf system) {
@@ -93,13 +95,13 @@ public final class LockExtension {
     /** Packs that several backups share are locked once. */
     private static Flux<ObjectName> ofBackups(Repository repository, SystemOf system, List<Backup> kept) {
         return Flux.fromIterable(kept)
-                .concatMap(
+                .transform(inTurn(
                         backup -> new BackupClosure(repository, system, backup, repository.store())
                                 .packs()
                                 .flatMapIterable(packs -> packs)
                                 .map(pack -> ObjectNames.pack(system.system(), pack.label(), pack.number()))
                                 .concatWithValues(ObjectNames.manifest(system.system(), backup.label())),
-                        1)
+                        1))
                 .distinct();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
@@ -56,7 +58,7 @@ public final class Repair {
                             .leftovers()
                             .filter(leftover -> leftover.since().isBefore(before)))
                     .thenMany(new RepositoryInventory().of(repository).flatMapIterable(info -> info.systems()))
-                    .concatMap(system -> backups(repository, system, leftovers, count), 1)
+                    .transform(inTurn(system -> backups(repository, system, leftovers, count), 1))
                     .then(Mono.fromSupplier(() -> count.report(repository.name())));
         });
     }
@@ -76,10 +78,10 @@ public final class Repair {
         return needed(repository, system)
                 .flatMap(needed -> Flux.fromIterable(system.backups())
                         .filter(Repair::isUnfinished)
-                        .concatMap(
+                        .transform(inTurn(
                                 backup -> new InterruptedBackup(repository, system.system(), backup, leftovers, count)
                                         .removed(needed, this::giveUp, mode, clock.instant()),
-                                1)
+                                1))
                         .then());
     }
 
@@ -95,7 +97,8 @@ public final class Repair {
     private static Mono<Set<BackupLabel>> needed(Repository repository, SystemOf system) {
         return Flux.fromIterable(system.backups())
                 .filter(backup -> backup.state() == State.COMPLETE)
-                .concatMap(backup -> new BackupClosure(repository, system, backup, repository.store()).packs(), 1)
+                .transform(
+                        inTurn(backup -> new BackupClosure(repository, system, backup, repository.store()).packs(), 1))
                 .flatMapIterable(packs -> packs)
                 .collect(HashSet::new, (labels, pack) -> labels.add(pack.label()));
     }

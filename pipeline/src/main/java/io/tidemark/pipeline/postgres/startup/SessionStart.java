@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.postgres.startup;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
@@ -45,7 +47,7 @@ public final class SessionStart {
                             new FrontendMessage.Startup(login.allParameters()),
                             patience,
                             patience)
-                    .concatMap(message -> dealtWith(wire, authentication, parameters, message), 1)
+                    .transform(inTurn(message -> dealtWith(wire, authentication, parameters, message), 1))
                     .then(Mono.fromCallable(() -> {
                         if (!authentication.isDone()) {
                             throw outOfOrder(wire, "ReadyForQuery");

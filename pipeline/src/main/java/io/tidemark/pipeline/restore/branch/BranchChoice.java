@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.branch;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -183,9 +185,9 @@ public final class BranchChoice {
 
     private Mono<WalBranch> follow(WalReach wal, Lsn until, Lsn from, NavigableSet<Lsn> twice) {
         return Flux.fromIterable(starts(wal, until, from, twice))
-                .concatMap(start -> Mono.justOrEmpty(file(start))
+                .transform(inTurn(start -> Mono.justOrEmpty(file(start))
                         .flatMap(file -> contents(file).collectList().map(all -> new Level(start, file, all)))
-                        .filter(level -> !level.contents().isEmpty()))
+                        .filter(level -> !level.contents().isEmpty())))
                 .collect(WalBranches::new, WalBranches::add)
                 .flatMap(tree -> joined(tree, twice))
                 .map(tree -> new BranchDecision(backup, path, reading, tree, twice, asked(until), request.target())
@@ -235,7 +237,7 @@ public final class BranchChoice {
         names.add(new CatalogName.Segment(system.system(), segment));
         names.addAll(system.rivals().of(segment));
         return Flux.fromIterable(names)
-                .concatMap(
+                .transform(inTurn(
                         name -> catalog.content(segment.toString(), name)
                                 .onErrorResume(
                                         ForeignObject.class,
@@ -246,7 +248,7 @@ public final class BranchChoice {
                                 .onErrorResume(
                                         BranchReading::isDamage,
                                         why -> Mono.just(StoredContent.damaged(segment.toString(), name))),
-                        1)
+                        1))
                 .distinct(one -> one.sha256().isEmpty() ? one.object().value() : one.sha256());
     }
 
@@ -256,14 +258,14 @@ public final class BranchChoice {
 
     private Mono<WalBranches> joined(WalBranches tree, NavigableSet<Lsn> twice) {
         return Flux.range(0, tree.levels().size())
-                .concatMap(
+                .transform(inTurn(
                         i -> {
                             Level level = tree.levels().get(i);
                             Level next =
                                     i + 1 < tree.levels().size() ? tree.levels().get(i + 1) : null;
                             return joined(tree, level, next, twice);
                         },
-                        1)
+                        1))
                 .then(Mono.just(tree));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.branch;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -129,7 +131,7 @@ public final class BranchReading {
     /** Reads each content of a segment, and tells the tree which contents of the next segment continue it. */
     Mono<Void> join(WalBranches tree, Level level, @Nullable Level next) {
         return Flux.fromIterable(level.contents())
-                .concatMap(content -> join(tree, level, content, next), 1)
+                .transform(inTurn(content -> join(tree, level, content, next), 1))
                 .then();
     }
 
@@ -158,11 +160,12 @@ public final class BranchReading {
                             .thenReturn(joints);
                 })
                 .flatMapMany(joints -> Flux.range(0, joints.size())
-                        .concatMap(i -> holds(joints.get(i), behind.get(i)).doOnNext(holds -> {
-                            if (holds) {
-                                tree.join(content, behind.get(i));
-                            }
-                        })))
+                        .transform(inTurn(i -> holds(joints.get(i), behind.get(i))
+                                .doOnNext(holds -> {
+                                    if (holds) {
+                                        tree.join(content, behind.get(i));
+                                    }
+                                }))))
                 .onErrorResume(BranchReading::isDamage, why -> {
                     look.damage = why;
                     return Flux.empty();

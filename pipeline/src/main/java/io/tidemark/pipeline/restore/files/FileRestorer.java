@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.files;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
@@ -128,7 +129,7 @@ public final class FileRestorer {
                 .map(Part::chunk)
                 .takeWhile(chunk -> chunk instanceof LayoutChunk.Stored)
                 .cast(LayoutChunk.Stored.class)
-                .concatMap(chunk -> chunks.read(chunk.reference()).map(Unpooled::wrappedBuffer), 1);
+                .transform(inTurn(chunk -> chunks.read(chunk.reference()).map(Unpooled::wrappedBuffer), 1));
     }
 
     private Mono<Void> onFiles(Blocking step) {
@@ -220,7 +221,7 @@ public final class FileRestorer {
             }
         }
         return Flux.fromIterable(zeros)
-                .concatMap(part -> writeZeros(part, change, into))
+                .transform(inTurn(part -> writeZeros(part, change, into)))
                 .thenMany(Flux.fromIterable(ChunkRun.of(stored.keySet(), reading.rangeBytes())))
                 .flatMap(
                         run -> chunks.read(
@@ -296,9 +297,9 @@ public final class FileRestorer {
         }
         // the origin had encrypted most of the pages that hold zeros
         return Flux.fromIterable(part.extents())
-                .concatMap(extent -> Flux.range(
+                .transform(inTurn(extent -> Flux.range(
                                 0, Math.toIntExact((extent.length() + ZEROS_AT_ONCE - 1) / ZEROS_AT_ONCE))
-                        .concatMap(
+                        .transform(inTurn(
                                 number -> {
                                     long done = (long) number * ZEROS_AT_ONCE;
                                     int length = (int) Math.min(ZEROS_AT_ONCE, extent.length() - done);
@@ -307,7 +308,7 @@ public final class FileRestorer {
                                                     () -> writeChanged(List.of(piece), change, new byte[length], into))
                                             .subscribeOn(cpu);
                                 },
-                                1))
+                                1))))
                 .then();
     }
 

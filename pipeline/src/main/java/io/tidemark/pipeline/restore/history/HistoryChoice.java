@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.failure.ForeignObject;
@@ -46,7 +48,7 @@ public final class HistoryChoice {
         }
         String file = timeline + ".history";
         return Flux.fromIterable(names)
-                .concatMap(
+                .transform(inTurn(
                         name -> catalog.content(file, name)
                                 // the seal of this object fits no key: anybody who may write into the repository may
                                 // have put it there
@@ -57,7 +59,7 @@ public final class HistoryChoice {
                                                 : Mono.error(why))
                                 .onErrorResume(
                                         BranchReading::isDamage, why -> Mono.just(StoredContent.damaged(file, name))),
-                        1)
+                        1))
                 .distinct(
                         content -> content.sha256().isEmpty() ? content.object().value() : content.sha256())
                 .collectList()

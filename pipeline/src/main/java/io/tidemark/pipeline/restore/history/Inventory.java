@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -145,7 +147,7 @@ public final class Inventory {
                 .list("")
                 .collect(Inventory::new, Inventory::add)
                 .delayUntil(all -> Flux.fromIterable(all.systems.values())
-                        .concatMap(system -> withoutRemoved(source.objects(), system), 1));
+                        .transform(inTurn(system -> withoutRemoved(source.objects(), system), 1)));
     }
 
     private static Mono<Void> withoutRemoved(SealedObjects objects, OfSystem system) {
@@ -153,7 +155,8 @@ public final class Inventory {
                 .doOnNext(ledger -> system.expiredWal = ledger)
                 .then(RemovalMarks.of(objects, system.system))
                 .flatMapMany(marks -> Flux.fromIterable(List.copyOf(system.manifests.keySet()))
-                        .concatMap(label -> marks.of(label).doOnNext(removal -> system.removed(label, removal)), 1))
+                        .transform(inTurn(
+                                label -> marks.of(label).doOnNext(removal -> system.removed(label, removal)), 1)))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogSpan;
@@ -86,7 +88,7 @@ public final class LastTransaction {
                         end,
                         LogSpan.Order.NEWEST_FIRST,
                         facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS))
-                .concatMap(found -> last(found.segment(), found.facts()), 1)
+                .transform(inTurn(found -> last(found.segment(), found.facts()), 1))
                 .next()
                 .defaultIfEmpty(new End(backup.redo(), backup.stop().time()));
     }

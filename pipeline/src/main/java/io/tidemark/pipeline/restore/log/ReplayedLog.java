@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -90,12 +92,12 @@ public final class ReplayedLog {
      */
     Flux<Found> search(Lsn from, Lsn end, LogSpan.Order order, LogQuestion question) {
         return Flux.defer(() -> Flux.fromIterable(spans(from, end, order)))
-                .concatMap(
+                .transform(inTurn(
                         span -> isAsFound(span.first())
                                 ? inspected(span.first())
                                 : archived.search(List.of(span), order, question)
                                         .map(found -> new Found(found.segment(), found.facts())),
-                        1)
+                        1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
 

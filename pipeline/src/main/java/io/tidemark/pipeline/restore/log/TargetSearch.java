@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -70,7 +72,7 @@ public final class TargetSearch {
     /** Searches from the newest backup on first, because transaction numbers repeat after four billion. */
     private Mono<End> end(long xid) {
         return Flux.range(0, redos.size())
-                .concatMap(i -> end(xid, redos.get(i), i == 0 ? end : redos.get(i - 1)), 1)
+                .transform(inTurn(i -> end(xid, redos.get(i), i == 0 ? end : redos.get(i - 1)), 1))
                 .next();
     }
 
@@ -78,7 +80,8 @@ public final class TargetSearch {
         return Mono.defer(() -> {
             TransactionEnds ends = new TransactionEnds(xid);
             return log.search(from, until, LogSpan.Order.OLDEST_FIRST, facts -> mayHaveEnded(xid, facts))
-                    .concatMap(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1)
+                    .transform(
+                            inTurn(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1))
                     .next()
                     .doOnTerminate(() -> {
                         wrote = wrote == null ? ends.wrote() : wrote;
@@ -103,7 +106,7 @@ public final class TargetSearch {
                         LogSpan.Order.OLDEST_FIRST,
                         facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS))
                 .take(MOST_READ)
-                .concatMap(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1)
+                .transform(inTurn(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1))
                 .next();
     }
 
@@ -154,11 +157,11 @@ public final class TargetSearch {
                                 : facts.isCut(LogFacts.Part.RESTORE_POINTS)
                                         || facts.restorePoints().stream()
                                                 .anyMatch(point -> point.name().equals(name)))
-                .concatMap(
+                .transform(inTurn(
                         found -> name != null && found.facts().isCut(LogFacts.Part.RESTORE_POINTS)
                                 ? read(found)
                                 : Flux.fromIterable(found.facts().restorePoints()),
-                        1);
+                        1));
     }
 
     private Flux<LogFacts.RestorePoint> read(ReplayedLog.Found segment) {

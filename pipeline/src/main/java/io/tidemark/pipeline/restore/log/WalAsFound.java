@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -148,11 +150,11 @@ public final class WalAsFound {
      */
     public Flux<ByteBuf> opened(WalSegmentName segment, AsFoundKeys keys) {
         return Flux.fromIterable(segments.getOrDefault(segment, List.of()))
-                .concatMap(
+                .transform(inTurn(
                         found -> begins(found, keys)
                                 .thenReturn(found)
                                 .onErrorResume(WalAsFound::isClosed, why -> Mono.empty()),
-                        1)
+                        1))
                 .next()
                 .flatMapMany(found -> opened(found, keys));
     }
@@ -174,11 +176,11 @@ public final class WalAsFound {
     /** Empty if one of the objects can be opened. */
     private Mono<Closed> closed(WalSegmentName segment, AsFoundKeys keys) {
         return Flux.fromIterable(segments.getOrDefault(segment, List.of()))
-                .concatMap(
+                .transform(inTurn(
                         found -> begins(found, keys)
                                 .then(Mono.just(Optional.<Throwable>empty()))
                                 .onErrorResume(WalAsFound::isClosed, why -> Mono.just(Optional.of(why))),
-                        1)
+                        1))
                 .takeUntil(Optional::isEmpty)
                 .collectList()
                 .filter(tried -> tried.stream().allMatch(Optional::isPresent))

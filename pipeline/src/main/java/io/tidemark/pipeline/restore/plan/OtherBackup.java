@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -35,7 +37,7 @@ public final class OtherBackup {
 
     /** Emits the error, with a new hint if there is such a backup. Never fails. */
     public Mono<Throwable> nameIn(TidemarkException damage, Flux<RestoreSource> sources) {
-        return sources.concatMap(source -> Inventory.of(source).onErrorResume(e -> Mono.empty()))
+        return sources.transform(inTurn(source -> Inventory.of(source).onErrorResume(e -> Mono.empty())))
                 .flatMapIterable(inventory -> inventory.systems().values())
                 .filter(system -> request.system() == null || system.system().equals(request.system()))
                 .flatMapIterable(system -> system.manifests().keySet().stream()
@@ -45,7 +47,8 @@ public final class OtherBackup {
                 .filter(label -> !label.equals(request.backup()))
                 .sort(Comparator.<BackupLabel>naturalOrder().reversed())
                 .take(MOST)
-                .concatMap(label -> planning.apply(request.withBackup(label)).onErrorResume(e -> Mono.empty()), 1)
+                .transform(inTurn(
+                        label -> planning.apply(request.withBackup(label)).onErrorResume(e -> Mono.empty()), 1))
                 .filter(plan -> !needs(plan, damage))
                 .next()
                 .<Throwable>map(plan -> new IntegrityFailed(

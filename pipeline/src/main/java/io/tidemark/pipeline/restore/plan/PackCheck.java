@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -32,7 +34,7 @@ final class PackCheck {
     static Mono<Void> run(ObjectStore store, SystemIdentifier system, Collection<ManifestLine.Pack> packs) {
         Set<BackupLabel> labels = packs.stream().map(ManifestLine.Pack::label).collect(Collectors.toSet());
         return Flux.fromIterable(labels)
-                .concatMap(label -> store.list(ObjectNames.packPrefix(system, label)))
+                .transform(inTurn(label -> store.list(ObjectNames.packPrefix(system, label))))
                 .collect(HashMap<String, Long>::new, PackCheck::remember)
                 .doOnNext(lengths -> compare(store, system, packs, lengths))
                 .then();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -120,10 +122,10 @@ public final class RestorePlanner {
         }
         TimelineStart start = new TimelineStart(source, cluster.system().system(), cluster.segmentSize());
         return Flux.fromIterable(cluster.histories().values())
-                .concatMap(one -> {
+                .transform(inTurn(one -> {
                     Instant archived = one.begun();
                     return archived != null && archived.isAfter(target.time()) ? start.exactly(one) : Mono.just(one);
-                })
+                }))
                 .collect(
                         HashMap<TimelineId, Timelines.Known>::new,
                         (all, one) -> all.put(one.history().timeline(), one))

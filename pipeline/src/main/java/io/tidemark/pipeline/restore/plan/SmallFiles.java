@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
@@ -25,7 +27,9 @@ final class SmallFiles {
      * Emits the text of each configuration file in the data directory. Settings in later files override those in earlier ones.
      */
     Mono<List<String>> configuration() {
-        return Flux.fromIterable(survey.configuration()).concatMap(text()::read).collectList();
+        return Flux.fromIterable(survey.configuration())
+                .transform(inTurn(text()::read))
+                .collectList();
     }
 
     /** Emits {@code pg_control} as the backup has it. */

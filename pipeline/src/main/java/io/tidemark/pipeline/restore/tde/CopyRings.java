@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.MalformedKey;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.tde.keys.KeyRing;
@@ -122,16 +124,16 @@ public final class CopyRings {
      */
     static Mono<SortedMap<FilePath, byte[]>> records(SortedMap<FilePath, Ring> rings, PrincipalKeys origins) {
         return Flux.fromIterable(rings.entrySet())
-                .concatMap(
+                .transform(inTurn(
                         ring -> records(ring.getValue().missing(), origins)
                                 .map(records -> Map.entry(ring.getKey(), records)),
-                        1)
+                        1))
                 .collect(TreeMap::new, (all, ring) -> all.put(ring.getKey(), ring.getValue()));
     }
 
     private static Mono<byte[]> records(List<Missing> missing, PrincipalKeys origins) {
         return Flux.fromIterable(missing)
-                .concatMap(
+                .transform(inTurn(
                         one -> origins.fetch(
                                         one.provider(),
                                         KeyReference.named(one.key()).withCheck(one.check()))
@@ -140,7 +142,7 @@ public final class CopyRings {
                                         return KeyRing.record(one.key(), key.bytes());
                                     }
                                 }),
-                        1)
+                        1))
                 .collect(ByteArrayOutputStream::new, (all, record) -> {
                     all.writeBytes(record);
                     Arrays.fill(record, (byte) 0);

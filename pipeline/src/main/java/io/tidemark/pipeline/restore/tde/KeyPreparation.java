@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -214,7 +216,7 @@ public final class KeyPreparation {
         Map<String, FetchedKey> keys = new HashMap<>();
         List<String> remarks = new ArrayList<>();
         return Flux.fromIterable(files)
-                .concatMap(
+                .transform(inTurn(
                         file -> principalKey(origin, file)
                                 .doOnNext(key -> keys.put(file, key))
                                 .onErrorResume(KeysFailed.class, why -> {
@@ -227,7 +229,7 @@ public final class KeyPreparation {
                                                     + why.getMessage());
                                     return Mono.empty();
                                 }),
-                        1)
+                        1))
                 .then(Mono.fromSupplier(() -> {
                     gone.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
                     return made(origin, gone, PrincipalWrapping.origins(keys), posture, null, remarks);

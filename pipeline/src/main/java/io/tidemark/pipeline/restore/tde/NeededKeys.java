@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -43,7 +44,7 @@ final class NeededKeys {
                 })
                 .flatMap(needed -> Flux.fromIterable(changes)
                         .filter(KeyChange::needsKey)
-                        .concatMap(change -> ofChange(change, needed).doOnNext(key -> add(key, needed)), 1)
+                        .transform(inTurn(change -> ofChange(change, needed).doOnNext(key -> add(key, needed)), 1))
                         .then(Mono.just(needed)));
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -58,9 +59,9 @@ final class OriginKeys implements AutoCloseable {
         return Mono.defer(() -> {
                     OriginFiles files = new OriginFiles(encrypted, need);
                     return Flux.fromIterable(encrypted.captures())
-                            .concatMap(
+                            .transform(inTurn(
                                     capture -> files(reader, capture).doOnNext(found -> files.accept(capture, found)),
-                                    1)
+                                    1))
                             .then(Mono.just(files));
                 })
                 .flatMap(files -> Mono.defer(() -> {
@@ -86,13 +87,13 @@ final class OriginKeys implements AutoCloseable {
 
     private Mono<Void> takeFromRepository(CaptureReader reader) {
         return Flux.fromIterable(encrypted.captures())
-                .concatMap(
+                .transform(inTurn(
                         capture -> hasAll()
                                 ? Mono.empty()
                                 : reader.keys(capture.node(), capture.capture())
                                         .doOnNext(kept -> markDamaged(capture, kept))
                                         .doOnNext(this::take),
-                        1)
+                        1))
                 .then();
     }
 
@@ -118,7 +119,7 @@ final class OriginKeys implements AutoCloseable {
      */
     private Mono<Void> open(CaptureReader reader, KeyOpening opening) {
         return Flux.range(0, encrypted.captures().size())
-                .concatMap(
+                .transform(inTurn(
                         number -> hasAll() || !mayOpenMore(files.headers().get(number))
                                 ? Mono.empty()
                                 : (number == 0
@@ -128,7 +129,7 @@ final class OriginKeys implements AutoCloseable {
                                                         encrypted.captures().get(number)))
                                         .flatMap(found -> opening.open(found, Scope.FULL)
                                                 .doOnNext(opened -> take(found, opened))),
-                        1)
+                        1))
                 .then();
     }
 
