@@ -90,7 +90,7 @@ final class SingleDatabasesTest {
         }
     }
 
-    private static Connection connect(PostgresServer server, String database) throws SQLException {
+    static Connection connect(PostgresServer server, String database) throws SQLException {
         try (Connection session = server.connect()) {
             return DriverManager.getConnection(
                     session.getMetaData().getURL().replaceFirst("/postgres", "/" + database.replace(" ", "%20")),

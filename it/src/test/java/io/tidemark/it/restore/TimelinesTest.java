@@ -173,5 +173,14 @@ final class TimelinesTest {
         assertThat(refused.errors()).contains("is a diverged old primary", "timeline 2 left that timeline");
         assertThat(insisted.exit()).as(insisted.said()).isZero();
         cluster.destroy(old);
+        assertThat(cluster.product()
+                        .run(
+                                "restore",
+                                "--dry-run",
+                                "--to",
+                                cluster.newDirectory("asked").toString())
+                        .exit())
+                .isEqualTo(8);
+        cluster.run("timeline", "--abandon", "1");
     }
 }

@@ -187,6 +187,7 @@ final class AbsenceProof {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    TIMELINE_MARK,
                     EXPIRED_WAL,
                     INDEX -> Optional.empty();
         };

@@ -60,6 +60,7 @@ public sealed interface CatalogName {
         TOMBSTONE,
         TOMBSTONE_DECISION,
         HOLD,
+        TIMELINE_MARK,
         EXPIRED_WAL,
         INDEX
     }
@@ -346,6 +347,23 @@ public sealed interface CatalogName {
         @Override
         public ObjectName objectName() {
             return ObjectName.of(system + "/hold/" + label);
+        }
+    }
+
+    /** A decision about a timeline: an odd number abandons it, an even one takes that back. The highest number is valid. */
+    record TimelineMark(SystemIdentifier system, TimelineId timeline, int number) implements CatalogName {
+        public TimelineMark {
+            Forms.requireNumber("mark of a timeline", number, 1);
+        }
+
+        @Override
+        public Kind kind() {
+            return Kind.TIMELINE_MARK;
+        }
+
+        @Override
+        public ObjectName objectName() {
+            return ObjectName.of(ObjectNames.abandonedPrefix(system) + timeline + "/" + Forms.eightDigits(number));
         }
     }
 

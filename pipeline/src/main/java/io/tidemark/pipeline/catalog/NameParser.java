@@ -68,6 +68,8 @@ final class NameParser {
             case "backup 4", "backup 5", "backup 6" -> backup(system, new BackupLabel(parts[2]), parts);
             case "tombstone 3" -> tombstone(system, last);
             case "hold 3" -> Optional.of(new CatalogName.Hold(system, new BackupLabel(last)));
+            case "abandoned 4" ->
+                Optional.of(new CatalogName.TimelineMark(system, TimelineId.parse(parts[2]), Integer.parseInt(last)));
             case "expired 3" ->
                 Forms.EIGHT_DIGITS.matcher(last).matches()
                         ? Optional.of(new CatalogName.ExpiredWal(system, Integer.parseInt(last)))

@@ -178,6 +178,11 @@ public final class ObjectNames {
         return system + "/hold/";
     }
 
+    /** Returns the prefix of the marks that say which timelines are abandoned. */
+    public static String abandonedPrefix(SystemIdentifier system) {
+        return system + "/abandoned/";
+    }
+
     public static String expiredWalPrefix(SystemIdentifier system) {
         return system + "/expired/";
     }

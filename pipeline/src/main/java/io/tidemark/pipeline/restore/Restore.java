@@ -3,6 +3,8 @@ package io.tidemark.pipeline.restore;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -12,6 +14,7 @@ import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.files.ChunkReader;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.plan.OtherBackup;
+import io.tidemark.pipeline.restore.plan.ParallelDrafts;
 import io.tidemark.pipeline.restore.plan.PlanCompletion;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.plan.RestorePlanner;
@@ -174,17 +177,38 @@ public final class Restore {
         }
         return Mono.defer(() -> {
                     List<Throwable> failures = new ArrayList<>();
-                    return Flux.fromIterable(offers)
-                            .transform(inTurn(offer -> offer.opening()
-                                    .flatMap(source -> new RestorePlanner(source, request, keys.origins()).draft())
-                                    .onErrorResume(Restore::mayOtherDoBetter, failed -> {
-                                        failures.add(failed);
-                                        return Mono.empty();
-                                    })))
+                    List<Mono<RestoreSource>> sources = offers.stream()
+                            .map(offer -> offer.opening().cache())
+                            .toList();
+                    return Flux.fromIterable(sources)
+                            .transform(inTurn(
+                                    opening -> opening.flatMap(source -> new RestorePlanner(
+                                                            source,
+                                                            request,
+                                                            keys.origins(),
+                                                            system -> marks(sources, system))
+                                                    .draft())
+                                            .onErrorResume(Restore::mayOtherDoBetter, failed -> {
+                                                failures.add(failed);
+                                                return Mono.empty();
+                                            }),
+                                    1))
                             .collectList()
-                            .flatMap(drafts -> firstComplete(request, bestFirst(drafts), failures, before));
+                            .map(Restore::bestFirst)
+                            .delayUntil(drafts -> ParallelDrafts.requireNone(request, drafts))
+                            .flatMap(drafts -> firstComplete(request, drafts, failures, before));
                 })
                 .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
+    }
+
+    /** Joins what all repositories say about abandoned timelines, because one of them may have been away at that time. */
+    private static Mono<TimelineMarks> marks(List<Mono<RestoreSource>> sources, SystemIdentifier system) {
+        return Flux.fromIterable(sources)
+                .transform(inTurn(
+                        opening -> opening.flatMap(source -> TimelineMarks.of(source.objects(), system))
+                                .onErrorComplete(Restore::mayOtherDoBetter),
+                        1))
+                .reduce(TimelineMarks.NONE, TimelineMarks::and);
     }
 
     /**

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * another content.
  */
 final class RivalBranchesTest {
+    private static final Instant PROMOTED = Instant.parse("2026-11-27T03:30:00Z");
     private static final String FORK = "000000010000000000000003";
 
     /** shared by all tests, and never changed */
@@ -177,7 +178,7 @@ final class RivalBranchesTest {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
         wal.secondPromoted().store(repository, 2, 5, 6);
-        repository.history(2, "1\t" + wal.promotedAt() + "\tno recovery target specified\n");
+        repository.history(2, PROMOTED, "1\t" + wal.promotedAt() + "\tno recovery target specified\n");
 
         RestorePlan plan = plan(latest());
 
@@ -243,7 +244,7 @@ final class RivalBranchesTest {
     void timelineWithoutWalYet_goesOnFromTheBranchThatHasItsBeginning_orFromNone() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
-        repository.history(2, "1\t" + wal.promotedAt() + "\tno recovery target specified\n");
+        repository.history(2, PROMOTED, "1\t" + wal.promotedAt() + "\tno recovery target specified\n");
 
         assertThatThrownBy(() -> plan(latest()))
                 .isInstanceOf(IntegrityFailed.class)
@@ -263,7 +264,7 @@ final class RivalBranchesTest {
         wal.secondPromoted().store(repository, 2, 5, 6);
         String stored = "1\t0/6FFF00\tno recovery target specified\n";
         String refused = "1\t0/2FFF00\tno recovery target specified\n";
-        repository.history(2, stored).rivalHistory(2, refused);
+        repository.history(2, PROMOTED, stored).rivalHistory(2, PROMOTED, refused);
 
         assertThat(refusal(latest()))
                 .hasMessageContaining("timeline 2 on the way to the target was begun twice")

@@ -119,11 +119,17 @@ public final class TestRepository {
         return this;
     }
 
+    /** Stores a history file that was archived at another time than {@link #ARCHIVED}. */
+    TestRepository history(int timeline, Instant archived, String text) {
+        put(ObjectNames.history(system, Wal.timeline(timeline)), text.getBytes(StandardCharsets.UTF_8), facts -> facts, archived);
+        return this;
+    }
+
     /** Stores the history file of another server that was promoted to the same timeline. */
-    TestRepository rivalHistory(int timeline, String text) {
+    TestRepository rivalHistory(int timeline, Instant archived, String text) {
         byte[] file = text.getBytes(StandardCharsets.UTF_8);
         String name = Wal.timeline(timeline) + ".history";
-        put(ObjectNames.rival(system, Wal.timeline(timeline), name, "0123456789abcdef"), "history", frame(file), file);
+        put(ObjectNames.rival(system, Wal.timeline(timeline), name, "0123456789abcdef"), file, facts -> facts, archived);
         return this;
     }
 

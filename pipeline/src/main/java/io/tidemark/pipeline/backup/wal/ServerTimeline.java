@@ -11,6 +11,7 @@ import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.online.ServerSession;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -63,8 +64,19 @@ public final class ServerTimeline {
                 .filter(history -> history.endOf(server.timeline())
                         .filter(end -> server.position().isAfter(end))
                         .isPresent())
+                .filterWhen(history -> isWanted(targets, history.timeline()))
                 .next()
                 .flatMap(history -> Mono.error(diverged(server, history)));
+    }
+
+    private Mono<Boolean> isWanted(TargetSet targets, TimelineId timeline) {
+        return Flux.fromIterable(targets.remaining())
+                .transform(inTurn(
+                        target -> TimelineMarks.of(
+                                target.objects(), session.server().system()),
+                        1))
+                .reduce(TimelineMarks.NONE, TimelineMarks::and)
+                .map(marks -> !marks.abandoned().contains(timeline));
     }
 
     /** Stores the history file of the server's timeline in every repository. Timeline 1 has none. */
@@ -109,6 +121,7 @@ public final class ServerTimeline {
                         + ": this is a diverged old primary, or another server was promoted by mistake",
                 "back up the server on timeline " + later.timeline().number()
                         + "; or, if this one is right, say so with --timeline "
-                        + server.timeline().number());
+                        + server.timeline().number() + ", or for good with tidemark timeline --abandon "
+                        + later.timeline().number());
     }
 }

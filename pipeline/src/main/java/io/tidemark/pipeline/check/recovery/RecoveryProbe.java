@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -16,6 +17,8 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
+import io.tidemark.pipeline.restore.history.ParallelTimelines;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +66,7 @@ public final class RecoveryProbe implements Probe.Independent {
     private Flux<Finding> of(CheckedRepository checked, Repository opened, @Nullable SystemIdentifier known) {
         return checked.inventory()
                 .flatMapMany(info -> span(RestoreSource.of(opened), known)
-                        .map(span -> judged(checked, info, span))
+                        .flatMap(span -> inUse(opened, info, span).map(inUse -> judged(checked, info, span, inUse)))
                         .defaultIfEmpty(judged(checked, info, null))
                         .flatMapIterable(findings -> findings));
     }
@@ -80,6 +83,37 @@ public final class RecoveryProbe implements Probe.Independent {
                                 .map(again -> again.missing().stream().anyMatch(first.missing()::contains)
                                         ? again
                                         : again.withoutGaps()));
+    }
+
+    private static Mono<TimelinesInUse> inUse(Repository opened, RootInfo info, Span span) {
+        return Mono.justOrEmpty(info.systems().stream()
+                        .filter(one -> one.system().equals(span.system()))
+                        .findFirst())
+                .flatMap(one -> TimelinesInUse.of(opened, one))
+                .defaultIfEmpty(TimelinesInUse.NO_CHOICE);
+    }
+
+    private List<Finding> judged(CheckedRepository checked, RootInfo info, Span span, TimelinesInUse inUse) {
+        List<Finding> findings = new ArrayList<>();
+        if (inUse.isUndecided()) {
+            TimelineId newest = inUse.newest().orElseThrow();
+            findings.add(Finding.failed(
+                    NAME,
+                    FailureKind.INTEGRITY,
+                    checked + ": " + ParallelTimelines.summary(newest, inUse.parallel()) + "; "
+                            + inUse.parallel().get(0),
+                    ParallelTimelines.hint(newest, inUse.parallel())));
+        } else {
+            findings.addAll(judged(checked, info, span));
+        }
+        inUse.stillWritten()
+                .forEach(
+                        text -> findings.add(
+                                Finding.warning(
+                                        NAME,
+                                        checked + ": " + text,
+                                        "a restore leaves these commits out. Stop the server that writes them; or, if it is production: tidemark timeline --abandon N --undo")));
+        return findings;
     }
 
     private List<Finding> judged(CheckedRepository checked, RootInfo info, @Nullable Span span) {

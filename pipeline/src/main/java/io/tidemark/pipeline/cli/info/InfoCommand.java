@@ -9,7 +9,6 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -110,8 +109,8 @@ public final class InfoCommand implements Verb {
 
     private static Mono<Map<SystemIdentifier, Recoverable>> recoverable(Repository opened, RootInfo info) {
         return Flux.fromIterable(info.systems())
-                .map(SystemOf::system)
-                .transform(inTurn(system -> Recoverable.of(opened, system).map(found -> Map.entry(system, found)), 1))
+                .transform(inTurn(
+                        system -> Recoverable.of(opened, system).map(found -> Map.entry(system.system(), found)), 1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue);
     }
 

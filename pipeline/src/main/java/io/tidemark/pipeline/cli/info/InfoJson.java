@@ -16,6 +16,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.KeysAuditJson;
 import io.tidemark.pipeline.cli.wal.WalFindText;
 import io.tidemark.pipeline.inspect.find.Recoverable;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -84,9 +85,27 @@ public final class InfoJson {
         JsonArray points = new JsonArray();
         moments.restorePoints().forEach(point -> points.add(WalFindText.of(point)));
         json.add("restorePoints", points);
+        add(json, moments.timelines());
         if (!moments.problem().isEmpty()) {
             json.addProperty("recoveryProblem", moments.problem());
         }
+    }
+
+    private static void add(JsonObject json, TimelinesInUse timelines) {
+        JsonArray abandoned = new JsonArray();
+        timelines.abandoned().forEach(timeline -> abandoned.add(timeline.number()));
+        json.add("abandonedTimelines", abandoned);
+        JsonArray choices = new JsonArray();
+        if (timelines.isUndecided()) {
+            for (TimelinesInUse.Line line : timelines.lines()) {
+                JsonObject one = new JsonObject();
+                one.addProperty("timeline", line.path().timeline().number());
+                one.addProperty("recoverableFrom", time(line.span().from()));
+                one.addProperty("recoverableUntil", time(line.span().until()));
+                choices.add(one);
+            }
+        }
+        json.add("parallelTimelines", choices);
     }
 
     private static @Nullable String time(@Nullable Instant time) {

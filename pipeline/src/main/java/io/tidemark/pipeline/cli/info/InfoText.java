@@ -18,6 +18,7 @@ import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.inspect.find.Recoverable;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,15 +137,29 @@ final class InfoText {
             lines.add("    recovery  not known: " + Printable.of(moments.problem()));
             return;
         }
-        lines.add(
-                moments.from() == null
-                        ? "    recovery  none: there is no backup from which it could begin"
-                        : "    recovery  to any moment from " + moments.from() + " to " + moments.until());
+        TimelinesInUse timelines = moments.timelines();
+        timelines.abandoned().forEach(timeline -> lines.add("    abandoned timeline " + timeline.number()));
+        if (timelines.isUndecided()) {
+            timelines.parallel().forEach(parallel -> lines.add("    recovery  needs a choice: " + parallel));
+            timelines
+                    .lines()
+                    .forEach(line -> lines.add(
+                            "      with --timeline " + line.path().timeline().number() + "  "
+                                    + period(line.span().from(), line.span().until())));
+        } else {
+            lines.add("    recovery  " + period(moments.from(), moments.until()));
+        }
         lines.add("    commits   "
                 + (moments.lastCommit() == null ? "none in the archive" : "the last one at " + moments.lastCommit()));
         moments.restorePoints()
                 .forEach(point -> lines.add(
                         "    point     " + point.time() + "  " + Printable.of(String.join("", point.names()))));
+    }
+
+    private static String period(@Nullable Instant from, @Nullable Instant until) {
+        return from == null
+                ? "none: there is no backup from which it could begin"
+                : "to any moment from " + from + " to " + until;
     }
 
     private static String side(RivalWal.Side side) {

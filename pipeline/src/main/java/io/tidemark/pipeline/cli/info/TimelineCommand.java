@@ -2,19 +2,26 @@ package io.tidemark.pipeline.cli.info;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import com.google.gson.JsonObject;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
+import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +42,9 @@ import reactor.core.publisher.Mono;
         footer = {
             "tidemark timeline",
             "tidemark timeline --html shop.html      one file with a picture, for a browser or a mail",
-            "tidemark timeline --json"
+            "tidemark timeline --json",
+            "tidemark timeline --abandon 2           timeline 2 was a trial: restores pass it over",
+            "tidemark timeline --abandon 2 --undo    takes that back"
         })
 public final class TimelineCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
@@ -53,10 +62,35 @@ public final class TimelineCommand implements Verb {
     @Nullable
     String html;
 
+    @Option(
+            names = "--abandon",
+            paramLabel = "N",
+            description =
+                    "Record in the repositories that this timeline is not production. Restores pass it over; nothing is deleted.")
+    @Nullable
+    String abandon;
+
+    @Option(names = "--undo", description = "With --abandon: take that back.")
+    boolean undo;
+
+    @Option(
+            names = "--system-identifier",
+            paramLabel = "ID",
+            description = "With --abandon: which system, where a repository has several (after a major upgrade).")
+    @Nullable
+    String system;
+
     @Override
     public Mono<ExitCode> run(Workbench bench) {
         if (json && html != null) {
             throw new UsageError("--json and --html: one of the two");
+        }
+        if (abandon != null) {
+            return decided(bench, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
+        }
+        if (undo || system != null) {
+            throw new UsageError(
+                    "--undo and --system-identifier need --abandon", "tidemark timeline --abandon 2 --undo");
         }
         ClusterSettings cluster = bench.cluster();
         return Flux.fromIterable(bench.configuration().repositories(chosen))
@@ -64,6 +98,37 @@ public final class TimelineCommand implements Verb {
                 .collectList()
                 .flatMap(looks -> told(bench, looks.stream().map(Look::map).toList())
                         .then(Mono.fromSupplier(() -> worst(looks))));
+    }
+
+    private Mono<ExitCode> decided(Workbench bench, TimelineId timeline) {
+        if (html != null) {
+            throw new UsageError("--abandon and --html: one of the two");
+        }
+        return new ExpireOperation(bench, bench.cluster())
+                .decide(
+                        bench.configuration().repositories(chosen),
+                        system == null
+                                ? null
+                                : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
+                        timeline,
+                        undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON)
+                .doOnNext(repository -> print(bench, repository, timeline))
+                .then(Mono.just(ExitCode.DONE));
+    }
+
+    private void print(Workbench bench, String repository, TimelineId timeline) {
+        if (json) {
+            JsonObject object = new JsonObject();
+            object.addProperty("repository", repository);
+            object.addProperty("timeline", timeline.number());
+            object.addProperty("abandoned", !undo);
+            bench.console().out().println(object);
+        } else {
+            bench.console()
+                    .report(Console.Weight.GOOD)
+                    .println("timeline " + timeline.number() + " in repository \"" + repository
+                            + (undo ? "\" is not abandoned" : "\" is abandoned: restores pass it over"));
+        }
     }
 
     private static ExitCode worst(List<Look> looks) {

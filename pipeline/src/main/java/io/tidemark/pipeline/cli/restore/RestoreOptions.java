@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -19,15 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code restore}. {@link #request} turns them into a request, and refuses options that do not fit together. */
 final class RestoreOptions {
-    private static final Pattern TIMELINE_OF_FILE =
-            Pattern.compile("([0-9A-Fa-f]{8})(?:\\.history|[0-9A-Fa-f]{16}(?:\\.partial)?)?");
 
     @Option(
             names = "--to",
@@ -186,7 +182,8 @@ final class RestoreOptions {
                 sameCluster || inPlace ? RestoreRequest.Lineage.SAME_CLUSTER : RestoreRequest.Lineage.COPY,
                 follow() != RestoreRequest.Follow.TARGET || timeline == null
                         ? null
-                        : OptionText.parsed("--timeline", timeline, RestoreOptions::timeline),
+                        : OptionText.parsed(
+                                "--timeline", timeline, text -> TimelineOption.parse(text, ", latest or current")),
                 atLeast == null ? null : atLeast(atLeast, times),
                 backup == null ? null : OptionText.parsed("--backup", backup, BackupLabel::new),
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
@@ -301,25 +298,6 @@ final class RestoreOptions {
             }
         }
         throw new UsageError("--action '" + action + "', expected pause, promote or shutdown");
-    }
-
-    /**
-     * Reads a decimal number, as PostgreSQL prints it, or the hexadecimal digits of a segment's or history file's name. The
-     * whole file name may be given.
-     */
-    private static TimelineId timeline(String text) {
-        Matcher file = TIMELINE_OF_FILE.matcher(text);
-        if (file.matches()) {
-            return TimelineId.parse(file.group(1).toUpperCase(Locale.ROOT));
-        }
-        if (text.matches("0[xX][0-9A-Fa-f]{1,8}")) {
-            return TimelineId.of(Long.parseLong(text.substring(2), 16));
-        }
-        if (!text.matches("[0-9]{1,10}")) {
-            throw new IllegalArgumentException("'" + text
-                    + "' is no timeline: expected a number such as 3, a file name's 00000003, latest or current");
-        }
-        return TimelineId.of(Long.parseLong(text));
     }
 
     private static RecoveryTarget atLeast(String text, TimeReader times) {

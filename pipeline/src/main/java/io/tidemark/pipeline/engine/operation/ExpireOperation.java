@@ -2,18 +2,22 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.Holds;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -64,6 +68,39 @@ public final class ExpireOperation {
     /** Ends the hold of a backup, so that the policy decides about it again. */
     public Flux<HoldReport> release(List<RepositorySettings> repositories, BackupLabel label) {
         return each(repositories, repository -> holds().release(repository, label));
+    }
+
+    /**
+     * Records a decision about a timeline in the repositories, and emits their names. If some do not open, the others still get it,
+     * and the first failure comes at the end.
+     *
+     * @param system null if only one system has this timeline
+     */
+    public Flux<String> decide(
+            List<RepositorySettings> repositories,
+            @Nullable SystemIdentifier system,
+            TimelineId timeline,
+            Abandonment.Decision decision) {
+        return Flux.using(
+                ArrayList<Repository>::new,
+                opened -> {
+                    List<Throwable> failures = new ArrayList<>();
+                    Flux<String> recorded = Flux.defer(() -> opened.isEmpty()
+                            ? Flux.empty()
+                            : new Abandonment(compress(), tool(), site.clock())
+                                    .record(opened, system, timeline, decision));
+                    return Flux.fromIterable(repositories)
+                            .transform(inTurn(
+                                    settings -> site.open(cluster, settings)
+                                            .doOnNext(opened::add)
+                                            .doOnError(failures::add)
+                                            .onErrorComplete(),
+                                    1))
+                            .thenMany(recorded)
+                            .concatWith(
+                                    Mono.defer(() -> failures.isEmpty() ? Mono.empty() : Mono.error(failures.get(0))));
+                },
+                opened -> opened.forEach(Repository::close));
     }
 
     private <T> Flux<T> each(List<RepositorySettings> repositories, Function<Repository, Mono<T>> work) {

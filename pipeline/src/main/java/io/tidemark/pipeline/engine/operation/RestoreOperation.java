@@ -19,6 +19,7 @@ import io.tidemark.pipeline.keys.TdeProviders;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
+import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -112,10 +113,10 @@ public final class RestoreOperation {
                 .transform(inTurn(
                         settings -> Mono.usingWhen(
                                         opening(request, settings),
-                                        opened -> TurningPointSearch.find(
-                                                opened, request.asked().system(), statement, site.cpu()),
+                                        opened ->
+                                                TurningPointSearch.find(opened, request.asked(), statement, site.cpu()),
                                         opened -> Mono.fromRunnable(opened::close))
-                                .onErrorResume(failure -> {
+                                .onErrorResume(failure -> !(failure instanceof BranchUndecided), failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
                                 }),
@@ -124,7 +125,8 @@ public final class RestoreOperation {
                 .switchIfEmpty(Mono.error(() -> failures.stream()
                         .filter(RefusedForSafety.class::isInstance)
                         .findFirst()
-                        .orElseGet(() -> failures.get(0))));
+                        .orElseGet(() -> failures.get(0))))
+                .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
     }
 
     private Ready ready(Request request, List<Repository> opened) {

@@ -3,10 +3,10 @@ package io.tidemark.pipeline.inspect.before;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
@@ -16,6 +16,9 @@ import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
 import io.tidemark.pipeline.inspect.find.TimelinePaths;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.history.ParallelTimelines;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
@@ -29,8 +32,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE. Searches along the newest timeline
- * only.
+ * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE. Searches along one timeline: the one that the
+ * user names, or the one that a restore to the newest moment follows.
  */
 public final class TurningPointSearch {
     private static final int MOST_OTHERS = 10;
@@ -52,24 +55,44 @@ public final class TurningPointSearch {
      * Returns the position before the statement. Fails with {@link RefusedForSafety} if no transaction matches; the message
      * names similar objects.
      *
-     * @param system the cluster's system identifier; null for the newest cluster
+     * @param asked says which system and which timeline is meant
      */
     public static Mono<TurningPoint> find(
-            Repository repository, @Nullable SystemIdentifier system, UndoneStatement statement, Scheduler cpu) {
-        return ArchivedLog.of(repository, system)
-                .flatMap(log -> of(repository.name(), repository.objects(), log, cpu))
+            Repository repository, RestoreRequest asked, UndoneStatement statement, Scheduler cpu) {
+        return ArchivedLog.of(repository, asked.system())
+                .delayUntil(log -> requireDecided(repository, log, asked))
+                .flatMap(log -> of(repository.name(), repository.objects(), log, asked.timeline(), cpu))
                 .switchIfEmpty(Mono.error(() -> new RefusedForSafety(
-                        repository + " has no WAL, so what was dropped cannot be found",
+                        repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
+                                + ", so what was dropped cannot be found",
                         "tidemark info shows what the repository has")))
                 .flatMap(search -> search.find(statement));
     }
 
-    /** Returns the search; empty if there is no WAL. */
-    static Mono<TurningPointSearch> of(String repository, SealedObjects objects, ArchivedLog log, Scheduler cpu) {
+    private static Mono<Void> requireDecided(Repository repository, ArchivedLog log, RestoreRequest asked) {
         return log.spans()
-                .flatMap(spans -> TimelinePaths.of(objects, log, spans))
-                .filter(paths -> !paths.isEmpty())
-                .map(paths -> new TurningPointSearch(repository, log, paths.get(0), new DropSearch(log, objects, cpu)));
+                .filter(spans ->
+                        spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST)
+                .flatMap(spans -> TimelinesInUse.of(repository, log.system()))
+                .filter(TimelinesInUse::isUndecided)
+                .flatMap(inUse -> Mono.error(
+                        ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of())));
+    }
+
+    /**
+     * Returns the search; empty if there is no WAL.
+     *
+     * @param timeline null for the newest one that is not abandoned
+     */
+    static Mono<TurningPointSearch> of(
+            String repository, SealedObjects objects, ArchivedLog log, @Nullable TimelineId timeline, Scheduler cpu) {
+        return log.spans()
+                .flatMap(spans -> timeline == null
+                        ? TimelinePaths.of(objects, log, spans)
+                                .flatMapIterable(paths -> paths)
+                                .next()
+                        : TimelinePaths.to(timeline, objects, log, spans))
+                .map(path -> new TurningPointSearch(repository, log, path, new DropSearch(log, objects, cpu)));
     }
 
     Mono<TurningPoint> find(UndoneStatement statement) {

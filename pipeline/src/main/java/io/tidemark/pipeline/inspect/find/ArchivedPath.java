@@ -9,9 +9,11 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +32,23 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
     }
 
     /**
-     * Returns all paths, the one to the newest timeline first.
+     * Returns all paths, the one to the newest timeline first. Those to abandoned timelines come last.
      *
      * @param spans one for each timeline that has WAL
      * @param histories the known history files; a timeline without one counts as having no ancestors
      */
     static List<ArchivedPath> all(
-            List<LogSpan> spans, Map<TimelineId, TimelineHistory> histories, WalSegmentSize size) {
+            List<LogSpan> spans,
+            Map<TimelineId, TimelineHistory> histories,
+            Set<TimelineId> abandoned,
+            WalSegmentSize size) {
         TreeMap<TimelineId, LogSpan> archived = new TreeMap<>();
         spans.forEach(span -> archived.put(span.timeline(), span));
         Map<TimelineId, WalSegmentName> taken = new HashMap<>();
         List<ArchivedPath> paths = new ArrayList<>();
-        for (TimelineId timeline : archived.descendingKeySet()) {
+        for (TimelineId timeline : archived.descendingKeySet().stream()
+                .sorted(Comparator.comparing(abandoned::contains))
+                .toList()) {
             TimelineHistory history = histories.getOrDefault(timeline, TimelineHistory.none(timeline));
             List<LogSpan> path = along(history, archived, size);
             List<LogSpan> own = path.stream()

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -32,7 +33,23 @@ public final class TimelinePaths {
                 .filter(timeline -> !timeline.equals(TimelineId.FIRST))
                 .transform(inTurn(timeline -> history(objects, log.system(), timeline), 1))
                 .collectMap(TimelineHistory::timeline)
-                .map(histories -> ArchivedPath.all(spans, histories, log.segmentSize()));
+                .zipWith(
+                        spans.size() < 2 ? Mono.just(TimelineMarks.NONE) : TimelineMarks.of(objects, log.system()),
+                        (histories, marks) -> ArchivedPath.all(spans, histories, marks.abandoned(), log.segmentSize()));
+    }
+
+    /** Returns the path to one timeline; empty if that has no WAL. */
+    public static Mono<ArchivedPath> to(
+            TimelineId timeline, SealedObjects objects, ArchivedLog log, List<LogSpan> spans) {
+        return of(
+                        objects,
+                        log,
+                        spans.stream()
+                                .filter(span -> span.timeline().compareTo(timeline) <= 0)
+                                .toList())
+                .flatMapIterable(paths -> paths)
+                .filter(path -> path.timeline().equals(timeline))
+                .next();
     }
 
     /**

@@ -37,8 +37,9 @@ import reactor.core.publisher.Mono;
 public final class Copy {
     private static final List<String> CAPTURES = List.of("tde", "tde-keys");
 
-    /** Captures come before the WAL and the backups that need them. */
-    private static final List<String> BEFORE_BACKUPS = List.of("tde", "tde-keys", "wal", "rival", "stream");
+    /** Captures come before the WAL and the backups that need them, and no WAL comes before the mark that abandons it. */
+    private static final List<String> BEFORE_BACKUPS =
+            List.of("abandoned", "tde", "tde-keys", "wal", "rival", "stream");
 
     private static final int MOST_AT_ONCE = 8;
 

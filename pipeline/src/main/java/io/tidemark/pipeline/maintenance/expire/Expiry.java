@@ -44,14 +44,15 @@ public final class Expiry {
                     : new RepositoryInventory()
                             .of(repository)
                             .zipWhen(info -> new KnownTimelines(repository).of(info))
-                            .flatMap(found -> new ExpiryRun(
+                            .flatMap(found -> new KnownTimelines(repository)
+                                    .lines(found.getT1(), found.getT2())
+                                    .flatMap(new ExpiryRun(
                                             repository,
                                             found.getT1(),
                                             found.getT2(),
                                             policy,
                                             writer,
-                                            new Deletion(repository, mode, count))
-                                    .run());
+                                            new Deletion(repository, mode, count))::run));
             return work.then(Mono.fromSupplier(() -> count.report(repository.name())));
         });
     }

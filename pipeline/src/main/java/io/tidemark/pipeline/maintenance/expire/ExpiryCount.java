@@ -39,7 +39,7 @@ final class ExpiryCount {
     }
 
     synchronized void problem(String what, String why) {
-        if (problems.size() < ExpiryReport.MOST_NAMED) {
+        if (problems.size() < ExpiryReport.MOST_NAMED && !problems.contains(what + ": " + why)) {
             problems.add(what + ": " + why);
         }
     }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -52,6 +53,7 @@ final class ExpiryRun {
      */
     private final Set<SystemIdentifier> guarded = new HashSet<>();
 
+    private final Map<KnownTimeline, Optional<DatedBackup>> newestOfLines = new HashMap<>();
     private final Map<BackupLabel, Header> undoable = new HashMap<>();
     private final Map<SystemIdentifier, List<BackupLabel>> givenUp = new HashMap<>();
 
@@ -80,7 +82,8 @@ final class ExpiryRun {
                         .toList());
     }
 
-    Mono<Void> run() {
+    /** @param lines see {@link KnownTimelines#lines} */
+    Mono<Void> run(List<KnownTimeline> lines) {
         Map<BackupLabel, Found> whole = new HashMap<>();
         for (SystemOf system : info.systems()) {
             for (Backup backup : system.backups()) {
@@ -99,9 +102,14 @@ final class ExpiryRun {
         List<DatedBackup> dated = whole.values().stream()
                 .map(found -> DatedBackup.of(found.header, found.backup.held()))
                 .toList();
-        RetentionDecision decision = policy.decide(dated, timelines, now);
+        RetentionDecision decision = policy.decide(dated, timelines, lines, now);
         return interrupted()
-                .then(newestWhole(decision, whole))
+                .thenMany(Flux.fromIterable(lines))
+                .transform(inTurn(
+                        line -> newestWhole(decision, whole, line::isReachedFrom)
+                                .doOnNext(newest -> newestOfLines.put(line, newest)),
+                        1))
+                .then(newestWhole(decision, whole, any -> true))
                 .flatMap(newest -> Flux.fromIterable(decision.verdicts())
                         .transform(inTurn(
                                 verdict -> judged(found(whole, verdict.backup()), verdict, newest.orElse(null)), 1))
@@ -122,10 +130,12 @@ final class ExpiryRun {
     private record Found(SystemOf system, Backup backup, Header header) {}
 
     /** Returns the newest backup that is kept and has everything that it needs. Only older backups may be removed. */
-    private Mono<Optional<DatedBackup>> newestWhole(RetentionDecision decision, Map<BackupLabel, Found> whole) {
+    private Mono<Optional<DatedBackup>> newestWhole(
+            RetentionDecision decision, Map<BackupLabel, Found> whole, Predicate<DatedBackup> among) {
         List<DatedBackup> newestFirst = decision.verdicts().stream()
                 .filter(RetentionDecision.Verdict::kept)
                 .map(RetentionDecision.Verdict::backup)
+                .filter(among)
                 .sorted(Comparator.comparing(DatedBackup::stopped).reversed())
                 .toList();
         return Flux.fromIterable(newestFirst)
@@ -188,9 +198,16 @@ final class ExpiryRun {
         if (unreadable.contains(found.system.system())) {
             return "the manifest of another backup does not open";
         }
-        return newest == null || !newest.stopped().isAfter(found.header.stop().time())
-                ? "no newer backup has all that it needs"
-                : null;
+        DatedBackup own = DatedBackup.of(found.header, found.backup.held());
+        boolean replaced = isNewer(newest, own)
+                && newestOfLines.entrySet().stream()
+                        .allMatch(line -> !line.getKey().isReachedFrom(own)
+                                || isNewer(line.getValue().orElse(null), own));
+        return replaced ? null : "no newer backup has all that it needs";
+    }
+
+    private static boolean isNewer(@Nullable DatedBackup backup, DatedBackup than) {
+        return backup != null && backup.stopped().isAfter(than.stopped());
     }
 
     private Mono<Void> told(Found found, Fate fate, List<String> reasons, @Nullable Instant until) {

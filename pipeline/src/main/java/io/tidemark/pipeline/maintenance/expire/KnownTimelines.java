@@ -11,8 +11,11 @@ import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.retention.KnownTimeline;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -20,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,10 +40,11 @@ final class KnownTimelines {
 
     /** If a history or a time cannot be read, it counts as unknown. The policy then keeps more. */
     Mono<List<KnownTimeline>> of(RootInfo info) {
-        return Flux.fromIterable(info.systems())
-                .transform(inTurn(system -> Flux.fromIterable(system.timelines())
-                        .flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1)))
-                .collectList();
+        return Flux.fromIterable(info.systems()).transform(inTurn(this::of, 1)).collectList();
+    }
+
+    Flux<KnownTimeline> of(SystemOf system) {
+        return Flux.fromIterable(system.timelines()).flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1);
     }
 
     private Mono<KnownTimeline> known(SystemOf system, Timeline timeline) {
@@ -88,5 +93,34 @@ final class KnownTimelines {
                         error -> error instanceof TidemarkException || error instanceof ObjectMissing,
                         unreadable -> Mono.just(Optional.empty()))
                 .defaultIfEmpty(Optional.empty());
+    }
+
+    /**
+     * Returns the timelines that may be production, of those systems in which the newest backups need not be its backups: some
+     * timelines were in use side by side, or are abandoned.
+     */
+    Mono<List<KnownTimeline>> lines(RootInfo info, List<KnownTimeline> all) {
+        return Flux.fromIterable(info.systems())
+                .transform(inTurn(
+                        system -> TimelinesInUse.of(repository, system)
+                                .map(KnownTimelines::mayBeProduction)
+                                // If a history file is missing, or no backup leads anywhere, each timeline may be the
+                                // one.
+                                .onErrorReturn(
+                                        error -> error instanceof IntegrityFailed || error instanceof RefusedForSafety,
+                                        any -> true)
+                                .flatMapIterable(wanted -> all.stream()
+                                        .filter(one ->
+                                                one.system().equals(system.system()) && wanted.test(one.timeline()))
+                                        .toList()),
+                        1))
+                .collectList();
+    }
+
+    private static Predicate<TimelineId> mayBeProduction(TimelinesInUse inUse) {
+        return timeline -> (inUse.isUndecided() || !inUse.abandoned().isEmpty())
+                && (inUse.newest().equals(Optional.of(timeline))
+                        || inUse.parallel().stream()
+                                .anyMatch(one -> one.timeline().equals(timeline)));
     }
 }

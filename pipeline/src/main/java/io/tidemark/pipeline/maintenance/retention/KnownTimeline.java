@@ -26,4 +26,9 @@ public record KnownTimeline(
             history = TimelineHistory.none(timeline);
         }
     }
+
+    /** Whether a recovery from the backup can reach this timeline. */
+    public boolean isReachedFrom(DatedBackup backup) {
+        return backup.system().equals(system) && RecoveryWindow.leadsTo(backup, this);
+    }
 }

@@ -118,7 +118,7 @@ final class RecoveryWindow {
      * Returns whether a recovery from the backup can reach the timeline. The backup must have ended before the timeline's
      * history left the backup's timeline.
      */
-    private static boolean leadsTo(DatedBackup backup, KnownTimeline timeline) {
+    static boolean leadsTo(DatedBackup backup, KnownTimeline timeline) {
         if (isOn(backup, timeline)) {
             return true;
         }

@@ -4,7 +4,10 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,5 +57,27 @@ public record RetentionDecision(
                         .anyMatch(stretch -> stretch.system().equals(system)
                                 && stretch.timeline().equals(timeline)
                                 && stretch.touches(start, end));
+    }
+
+    /** Returns a decision that also keeps what another one keeps on the way to one timeline. */
+    RetentionDecision and(RetentionDecision other, KnownTimeline line) {
+        Map<DatedBackup, Verdict> kept = new HashMap<>();
+        for (Verdict verdict : other.verdicts) {
+            if (verdict.kept()) {
+                List<String> reasons = verdict.reasons().stream()
+                        .map(reason -> "for timeline " + line.timeline().number() + ", " + reason)
+                        .toList();
+                kept.put(verdict.backup(), new Verdict(verdict.backup(), /* kept= */ true, reasons));
+            }
+        }
+        List<WalStretch> both = new ArrayList<>(wal);
+        other.wal.forEach(stretch -> both.add(stretch.onTheWayTo(line)));
+        return new RetentionDecision(
+                verdicts.stream()
+                        .map(own -> own.kept() ? own : kept.getOrDefault(own.backup(), own))
+                        .toList(),
+                both,
+                decided,
+                anyMomentSince);
     }
 }

@@ -91,6 +91,23 @@ public final class RetentionPolicy {
         return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), since);
     }
 
+    /**
+     * Decides for a cluster in which some timelines were in use side by side, or are abandoned. Each of the given lines keeps what
+     * it would keep if it were alone, so that the backups of a trial cannot push out those of production.
+     *
+     * @param lines for each timeline that may be production, that timeline; empty for an ordinary cluster
+     */
+    public RetentionDecision decide(
+            List<DatedBackup> backups, List<KnownTimeline> timelines, List<KnownTimeline> lines, Instant now) {
+        RetentionDecision decision = decide(backups, timelines, now);
+        for (KnownTimeline line : lines) {
+            RetentionDecision alone =
+                    decide(backups.stream().filter(line::isReachedFrom).toList(), List.of(line), now);
+            decision = decision.and(alone, line);
+        }
+        return decision;
+    }
+
     private static boolean isOfTheFuture(DatedBackup backup, Instant now) {
         return backup.stopped().isAfter(now.plus(SKEW));
     }

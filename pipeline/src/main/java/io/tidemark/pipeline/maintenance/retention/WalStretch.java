@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,5 +23,13 @@ public record WalStretch(
     /** Returns whether a file with the WAL from {@code start} to {@code end} (not included) contains any of it. */
     boolean touches(Lsn start, Lsn end) {
         return end.isAfter(from) && (to == null || !start.isAfter(to));
+    }
+
+    /** Returns the stretch without what its timeline wrote after the way to another timeline had left it. */
+    WalStretch onTheWayTo(KnownTimeline line) {
+        TimelineHistory history = line.history();
+        return to != null || history == null
+                ? this
+                : new WalStretch(system, timeline, from, history.endOf(timeline).orElse(null), backup);
     }
 }

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.sinks.StoredObject;
@@ -45,6 +46,8 @@ public final class Inventory {
         private final Map<TimelineId, SegmentRuns> wal = new HashMap<>();
         private final List<CatalogName> asFound = new ArrayList<>();
         private ExpiredWal expiredWal = ExpiredWal.NONE;
+        private TimelineMarks marks = TimelineMarks.NONE;
+        private boolean hasMarks;
         private final Rivals rivals = new Rivals();
 
         OfSystem(SystemIdentifier system) {
@@ -68,6 +71,11 @@ public final class Inventory {
         /** The WAL that was removed on purpose. If a part of it is in the repository, somebody may have brought it back. */
         public ExpiredWal expiredWal() {
             return expiredWal;
+        }
+
+        /** What this repository says about abandoned timelines. */
+        public TimelineMarks marks() {
+            return marks;
         }
 
         private void removed(BackupLabel label, RemovalMarks.Removal removal) {
@@ -153,6 +161,8 @@ public final class Inventory {
     private static Mono<Void> withoutRemoved(SealedObjects objects, OfSystem system) {
         return WalLedger.of(objects, system.system)
                 .doOnNext(ledger -> system.expiredWal = ledger)
+                .then(system.hasMarks ? TimelineMarks.of(objects, system.system) : Mono.empty())
+                .doOnNext(marks -> system.marks = marks)
                 .then(RemovalMarks.of(objects, system.system))
                 .flatMapMany(marks -> Flux.fromIterable(List.copyOf(system.manifests.keySet()))
                         .transform(inTurn(
@@ -185,6 +195,8 @@ public final class Inventory {
             of(rival.system()).rivals().add(name, rival);
         } else if (name instanceof CatalogName.Again again) {
             add(again.original(), sizeBytes);
+        } else if (name instanceof CatalogName.TimelineMark mark) {
+            of(mark.system()).hasMarks = true;
         } else if (name instanceof CatalogName.Manifest manifest) {
             of(manifest.system()).manifests().put(manifest.label(), sizeBytes);
         }

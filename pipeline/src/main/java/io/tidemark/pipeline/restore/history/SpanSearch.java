@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -8,6 +10,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -49,10 +52,86 @@ public final class SpanSearch {
      * @param wanted null for the cluster with the newest backup
      */
     public Mono<Span> of(@Nullable SystemIdentifier wanted) {
+        return stored(wanted)
+                .flatMap(stored -> stored.backups().isEmpty()
+                        ? Mono.just(new Span(
+                                stored.system().system(),
+                                0,
+                                null,
+                                null,
+                                null,
+                                List.of(),
+                                newest(stored.system()),
+                                null))
+                        : span(stored, stored.timelines()));
+    }
+
+    /** Emits the timelines that a restore may end on. Empty if the repository has no backup of the cluster. */
+    Mono<TimelinesInUse> inUse(SystemIdentifier wanted) {
+        return stored(wanted).filter(stored -> !stored.backups().isEmpty()).flatMap(stored -> {
+            Timelines timelines = stored.timelines();
+            TimelinePath newest = stored.newest(timelines);
+            ParallelTimelines search = new ParallelTimelines(source, stored.system(), timelines, stored.backups());
+            TimelineMarks marks = stored.system().marks();
+            Mono<List<String>> stillWritten = Flux.fromIterable(marks.abandoned())
+                    .transform(inTurn(
+                            timeline -> search.useAfter(
+                                            newest,
+                                            timeline,
+                                            marks.abandonedSince(timeline).orElseThrow())
+                                    .map(sign -> "timeline " + timeline.number()
+                                            + " was used after it had been abandoned: " + sign),
+                            1))
+                    .collectList();
+            return search.beside(newest)
+                    .flatMap(parallel -> Flux.fromIterable(parallel)
+                            .mapNotNull(one -> timelines.path(one.timeline()).orElse(null))
+                            .startWith(newest)
+                            .transform(inTurn(
+                                    path -> span(stored, timelines, path)
+                                            .map(span -> new TimelinesInUse.Line(path, span)),
+                                    1))
+                            .collectList()
+                            .zipWith(
+                                    stillWritten,
+                                    (lines, written) ->
+                                            new TimelinesInUse(lines, parallel, marks.abandoned(), written)));
+        });
+    }
+
+    /** What the repository has of one cluster. */
+    private record Stored(Inventory.OfSystem system, List<Header> backups, Map<TimelineId, Timelines.Known> histories) {
+
+        /** There must be a backup, because it tells the size of segments. */
+        Timelines timelines() {
+            WalSegmentSize size = backups.get(0).cluster().segmentSize();
+            system.leaveOut(size);
+            // The name does not tell a partial segment from a whole one if the segment is stored under pg_tde's
+            // encryption.
+            // But only the last segment of a timeline can be partial.
+            system.asFound().stream()
+                    .map(name -> ((CatalogName.AsFound) name.original()).segment())
+                    .forEach(segment -> system.insert(segment, size));
+            TreeSet<TimelineId> backedUp = new TreeSet<>();
+            backups.forEach(header -> backedUp.add(header.timeline()));
+            return new Timelines(histories, system.wal(), backedUp, size)
+                    .withAbandoned(system.marks().abandoned());
+        }
+
+        TimelinePath newest(Timelines timelines) {
+            return new TargetChoice(timelines, backups, RestoreRequest.latest(Path.of("/")))
+                    .choose()
+                    .path();
+        }
+    }
+
+    private Mono<Stored> stored(@Nullable SystemIdentifier wanted) {
         return Inventory.of(source)
                 .flatMap(inventory -> Mono.justOrEmpty(chosen(inventory, wanted)))
-                .flatMap(system -> Mono.zip(headers(system).collectList(), histories(system))
-                        .flatMap(known -> span(system, known.getT1(), known.getT2())));
+                .flatMap(system -> Mono.zip(
+                        headers(system).collectList(),
+                        histories(system),
+                        (backups, known) -> new Stored(system, backups, known)));
     }
 
     /** Chooses a cluster. After a major upgrade the repository has two; the newest backup belongs to the one in use. */
@@ -91,25 +170,12 @@ public final class SpanSearch {
                 && (ours.kind() == FailureKind.INTEGRITY || ours.kind() == FailureKind.NOT_IN_THIS_VERSION);
     }
 
-    private Mono<Span> span(
-            Inventory.OfSystem system, List<Header> headers, Map<TimelineId, Timelines.Known> histories) {
-        if (headers.isEmpty()) {
-            return Mono.just(new Span(system.system(), 0, null, null, null, List.of(), newest(system), null));
-        }
-        WalSegmentSize size = headers.get(0).cluster().segmentSize();
-        system.leaveOut(size);
-        // The name does not tell a partial segment from a whole one if the segment is stored under pg_tde's encryption.
-        // But only the last segment of a timeline can be partial.
-        system.asFound().stream()
-                .map(name -> ((CatalogName.AsFound) name.original()).segment())
-                .forEach(segment -> system.insert(segment, size));
-        TreeSet<TimelineId> backedUp = new TreeSet<>();
-        headers.forEach(header -> backedUp.add(header.timeline()));
-        Timelines timelines = new Timelines(histories, system.wal(), backedUp, size);
-        TimelinePath path = new TargetChoice(timelines, headers, RestoreRequest.latest(Path.of("/")))
-                .choose()
-                .path();
-        return span(system, size, Reached.along(path, timelines, headers));
+    private Mono<Span> span(Stored stored, Timelines timelines) {
+        return span(stored, timelines, stored.newest(timelines));
+    }
+
+    private Mono<Span> span(Stored stored, Timelines timelines, TimelinePath path) {
+        return span(stored.system(), timelines.size(), Reached.along(path, timelines, stored.backups()));
     }
 
     private Mono<Span> span(Inventory.OfSystem system, WalSegmentSize size, List<Reached> usable) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -97,10 +98,41 @@ public final class TargetChoice {
         return choice;
     }
 
+    /** Returns the paths to all timelines that are not abandoned, newest first. */
     private List<TimelinePath> all() {
-        return timelines.newestFirst().stream()
+        return wanted(timelines.newestFirst(), timelines::isAbandoned);
+    }
+
+    /** Leaves timelines out, unless the user has named a backup that lies on none of the others. */
+    private List<TimelinePath> wanted(List<TimelineId> some, Predicate<TimelineId> leftOut) {
+        List<TimelinePath> paths = some.stream()
                 .flatMap(timeline -> timelines.path(timeline).stream())
                 .toList();
+        List<TimelinePath> wanted =
+                paths.stream().filter(path -> !leftOut.test(path.timeline())).toList();
+        return request.backup() != null
+                        && wanted.stream().allMatch(path -> newestOn(path).isEmpty())
+                ? paths
+                : wanted;
+    }
+
+    /**
+     * Returns the path that was taken for being the newest, if the choice rests on that. It is a guess if another timeline was in
+     * use at the same time; see {@link ParallelTimelines}.
+     */
+    public Optional<TimelinePath> presumed(Choice choice) {
+        if (request.timeline() != null || request.follow() == RestoreRequest.Follow.LATEST) {
+            return Optional.empty();
+        }
+        RecoveryTarget.Kind kind = request.follow() == RestoreRequest.Follow.CURRENT
+                ? RecoveryTarget.Kind.IMMEDIATE
+                : request.target().kind();
+        return switch (kind) {
+            case LATEST, NAME, TIME -> Optional.of(choice.path());
+            case IMMEDIATE ->
+                request.backup() == null ? Optional.of(first(all(), "").path()) : Optional.empty();
+            case LSN, XID -> Optional.empty();
+        };
     }
 
     /**
@@ -108,11 +140,12 @@ public final class TargetChoice {
      * its time; a later timeline does not have it, even if it branches off at an earlier position.
      */
     private List<TimelinePath> begunBy(Instant time) {
-        return timelines.newestFirst().stream()
-                .filter(timeline ->
-                        timelines.begun(timeline).filter(time::isBefore).isEmpty())
-                .flatMap(timeline -> timelines.path(timeline).stream())
-                .toList();
+        return wanted(
+                timelines.newestFirst().stream()
+                        .filter(timeline ->
+                                timelines.begun(timeline).filter(time::isBefore).isEmpty())
+                        .toList(),
+                timelines::isDeadEnd);
     }
 
     private Choice first(List<TimelinePath> paths, String why) {

@@ -80,6 +80,14 @@ public record TimelinePath(List<Leg> legs) {
         return legs.stream().filter(leg -> leg.timeline().equals(timeline)).findFirst();
     }
 
+    /** Returns the first timeline on the path that is newer than the given one. */
+    public Optional<TimelineId> after(TimelineId timeline) {
+        return legs.stream()
+                .map(Leg::timeline)
+                .filter(one -> one.compareTo(timeline) > 0)
+                .findFirst();
+    }
+
     /** Returns the timeline that the WAL at a position belongs to. */
     TimelineId timelineAt(Lsn lsn) {
         TimelineId found = legs.get(0).timeline();

@@ -53,4 +53,25 @@ public final class TimelineStart {
                 .onErrorResume(SourceLost::isWhy, why -> Mono.empty())
                 .defaultIfEmpty(known);
     }
+
+    /**
+     * Emits a time at which the timeline had begun for certain. Empty for the first timeline. A checkpoint has only whole seconds,
+     * so the promotion may have been up to a second later than it says.
+     */
+    Mono<Instant> atTheLatest(Timelines.Known known) {
+        return Mono.justOrEmpty(known.begun())
+                .flatMap(archived -> exactly(known)
+                        .mapNotNull(Timelines.Known::begun)
+                        .map(begun -> begun.getNano() == 0 ? begun.plusSeconds(1) : begun)
+                        .filter(archived::isAfter)
+                        .defaultIfEmpty(archived));
+    }
+
+    /** Does the same for a timeline whose history file is not read yet. */
+    public Mono<Instant> atTheLatest(TimelineId timeline) {
+        return new CatalogReader(source)
+                .history(system, timeline)
+                .onErrorComplete(SourceLost::isWhy)
+                .flatMap(this::atTheLatest);
+    }
 }

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ public final class Timelines {
     private final TreeMap<TimelineId, Known> known = new TreeMap<>();
     private final Map<TimelineId, SegmentRuns> wal;
     private final WalSegmentSize size;
+    private final Set<TimelineId> abandoned;
 
     /**
      * A timeline and its history.
@@ -44,11 +47,50 @@ public final class Timelines {
             WalSegmentSize size) {
         this.wal = new HashMap<>(wal);
         this.size = size;
+        this.abandoned = Set.of();
         known.putAll(histories);
         TimelineId first = TimelineId.FIRST;
         if (wal.containsKey(first) || backedUp.contains(first)) {
             known.putIfAbsent(first, new Known(TimelineHistory.none(first), null));
         }
+    }
+
+    private Timelines(Timelines all, Set<TimelineId> abandoned) {
+        this.wal = all.wal;
+        this.size = all.size;
+        this.abandoned = Set.copyOf(abandoned);
+        known.putAll(all.known);
+    }
+
+    /** Returns the same timelines, of which a person has abandoned some. */
+    public Timelines withAbandoned(Set<TimelineId> some) {
+        return new Timelines(this, some);
+    }
+
+    /** Whether no restore ends on this timeline unless the user names it. A path may still lead through it. */
+    public boolean isAbandoned(TimelineId timeline) {
+        return abandoned.contains(timeline);
+    }
+
+    /** Whether the timeline is abandoned, and no timeline that is still wanted comes from it. */
+    boolean isDeadEnd(TimelineId timeline) {
+        return isAbandoned(timeline)
+                && known.values().stream()
+                        .map(Known::history)
+                        .noneMatch(other -> !isAbandoned(other.timeline())
+                                && other.endOf(timeline).isPresent());
+    }
+
+    Optional<Known> known(TimelineId timeline) {
+        return Optional.ofNullable(known.get(timeline));
+    }
+
+    /** Returns the first and the last segment of a timeline that the path does not read to its end; empty if there is none. */
+    Optional<LogSpan> beside(TimelinePath path, TimelineId timeline) {
+        Lsn fork = path.leg(timeline).map(TimelinePath.Leg::end).orElse(Lsn.INVALID);
+        return Optional.ofNullable(wal.get(timeline))
+                .flatMap(runs -> runs.firstFrom(WalSegmentName.of(timeline, fork, size))
+                        .map(first -> new LogSpan(first, runs.last().orElseThrow())));
     }
 
     public WalSegmentSize size() {
@@ -68,7 +110,7 @@ public final class Timelines {
     /** The timelines of which the repository has WAL but no history file. */
     List<TimelineId> withoutHistory() {
         return wal.keySet().stream()
-                .filter(timeline -> !known.containsKey(timeline))
+                .filter(timeline -> !known.containsKey(timeline) && !isAbandoned(timeline))
                 .sorted()
                 .toList();
     }
@@ -82,13 +124,13 @@ public final class Timelines {
         return WalReach.along(path, from, size, wal);
     }
 
-    /** The timelines that have WAL which is not on the path, newest first. */
+    /** The timelines that have WAL which is not on the path, newest first, without abandoned ones. */
     List<TimelineId> forksFrom(TimelinePath path) {
         List<TimelineId> branches = new ArrayList<>();
         for (Map.Entry<TimelineId, SegmentRuns> entry :
                 new TreeMap<>(wal).descendingMap().entrySet()) {
             Optional<WalSegmentName> last = entry.getValue().last();
-            if (last.isPresent() && leaves(path, entry.getKey(), last.get())) {
+            if (last.isPresent() && !isAbandoned(entry.getKey()) && leaves(path, entry.getKey(), last.get())) {
                 branches.add(entry.getKey());
             }
         }
@@ -115,6 +157,7 @@ public final class Timelines {
      */
     Optional<TimelinePath> continuing(TimelinePath path) {
         return forksOf(path)
+                .filter(next -> !isDeadEnd(next.timeline()))
                 .filter(next -> {
                     SegmentRuns runs = wal.get(path.timeline());
                     Optional<WalSegmentName> last = runs == null ? Optional.empty() : runs.last();
@@ -154,7 +197,7 @@ public final class Timelines {
             } else {
                 line.append("WAL archived to ").append(runs.last().orElseThrow().end(size));
             }
-            lines.add(line.toString());
+            lines.add(line + (isAbandoned(entry.getKey()) ? ", abandoned" : ""));
         }
         return lines;
     }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -21,6 +22,7 @@ import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.ParallelTimelines;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.TimelineStart;
@@ -39,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -63,12 +66,20 @@ public final class RestorePlanner {
     private final HistoryChoice histories;
     private final ClusterReader reader;
     private final List<String> notes = new ArrayList<>();
+    private final Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere;
+    private TimelineMarks marks = TimelineMarks.NONE;
 
     /**
      * @param principals asked only for WAL that is stored under pg_tde's encryption, if the repository does not have its
      *     internal keys
+     * @param elsewhere emits what the other repositories say about abandoned timelines
      */
-    public RestorePlanner(RestoreSource source, RestoreRequest request, PrincipalKeys principals) {
+    public RestorePlanner(
+            RestoreSource source,
+            RestoreRequest request,
+            PrincipalKeys principals,
+            Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere) {
+        this.elsewhere = elsewhere;
         this.source = source;
         this.request = request;
         this.principals = principals;
@@ -79,7 +90,7 @@ public final class RestorePlanner {
 
     /** Reads the repository and writes nothing. Fails as {@link Restore#plan} says. */
     public Mono<RestorePlan.Draft> draft() {
-        return reader.read().flatMap(cluster -> {
+        return reader.read().delayUntil(this::readMarks).flatMap(cluster -> {
             leaveOutOddSegments(cluster);
             Lsn first = cluster.backups().stream()
                     .map(Header::redo)
@@ -91,6 +102,13 @@ public final class RestorePlanner {
                     .flatMap(asFound ->
                             withExactStarts(cluster).flatMap(exact -> chooseAndCheck(exact, request, null, asFound)));
         });
+    }
+
+    private Mono<TimelineMarks> readMarks(StoredCluster cluster) {
+        Mono<TimelineMarks> others = cluster.histories().isEmpty()
+                ? Mono.just(TimelineMarks.NONE)
+                : elsewhere.apply(cluster.system().system());
+        return others.doOnNext(found -> marks = cluster.system().marks().and(found));
     }
 
     private void leaveOutOddSegments(StoredCluster cluster) {
@@ -142,9 +160,11 @@ public final class RestorePlanner {
             StoredCluster cluster, RestoreRequest aimed, @Nullable String why, WalAsFound asFound) {
         TreeSet<TimelineId> backedUp = new TreeSet<>();
         cluster.backups().forEach(backup -> backedUp.add(backup.timeline()));
-        Timelines timelines =
-                new Timelines(cluster.histories(), cluster.system().wal(), backedUp, cluster.segmentSize());
-        TargetChoice.Choice chosen = new TargetChoice(timelines, cluster.backups(), aimed).choose();
+        Timelines timelines = new Timelines(
+                        cluster.histories(), cluster.system().wal(), backedUp, cluster.segmentSize())
+                .withAbandoned(marks.abandoned());
+        TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
+        TargetChoice.Choice chosen = choosing.choose();
         TargetChoice.Choice choice =
                 why == null ? chosen : new TargetChoice.Choice(chosen.backup(), chosen.path(), why);
         histories.requireDecided(choice.path());
@@ -156,8 +176,10 @@ public final class RestorePlanner {
                         List.of(),
                         cluster.system().expiredWal())
                 .until();
-        return new BranchChoice(source, aimed, cluster.system(), timelines, choice)
-                .along(reach, until)
+        return Mono.justOrEmpty(choosing.presumed(chosen))
+                .flatMap(new ParallelTimelines(source, cluster.system(), timelines, cluster.backups())::requireNone)
+                .then(Mono.defer(
+                        () -> new BranchChoice(source, aimed, cluster.system(), timelines, choice).along(reach, until)))
                 .map(branch -> branch.withHistories(histories.contents(choice.path())))
                 .flatMap(branch -> position(cluster, aimed.target(), choice, branch, asFound)
                         .flatMap(position -> chooseAndCheck(cluster, aimedAt(position, choice), choice.why(), asFound))
@@ -246,8 +268,11 @@ public final class RestorePlanner {
                 asFound.unusable(),
                 cluster.system().expiredWal());
         List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
-        List<TimelineId> forks =
-                timelines.forksOf(choice.path()).map(TimelinePath::timeline).toList();
+        List<TimelineId> forks = timelines
+                .forksOf(choice.path())
+                .map(TimelinePath::timeline)
+                .filter(fork -> !timelines.isAbandoned(fork))
+                .toList();
         LastTransaction last =
                 new LastTransaction(log(cluster, choice, branch, asFound), choice.backup(), wal.end(timelines.size()));
         return withoutGap(proof, last)
@@ -288,6 +313,9 @@ public final class RestorePlanner {
         List<String> all = new ArrayList<>(reader.notes());
         all.addAll(notes);
         all.addAll(branch.notes());
+        marks.abandoned()
+                .forEach(timeline -> all.add("timeline " + timeline.number()
+                        + " is abandoned: a restore ends on it only if you ask for it"));
         if (!closed.isEmpty()) {
             all.add("WAL segments on the way that are stored under pg_tde's encryption: " + closed.size() + ", "
                     + closed.get(0)

@@ -73,7 +73,7 @@ final class TurningPointSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return TurningPointSearch.of("paris", archive.objects(), archive.log(), archive.cpu())
+        return TurningPointSearch.of("paris", archive.objects(), archive.log(), null, archive.cpu())
                 .flatMap(search -> search.find(UndoneStatement.parse(statement)))
                 .blockOptional(Duration.ofSeconds(30))
                 .orElseThrow();

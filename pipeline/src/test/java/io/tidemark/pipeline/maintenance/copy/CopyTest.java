@@ -3,6 +3,8 @@ package io.tidemark.pipeline.maintenance.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
@@ -13,6 +15,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
@@ -53,6 +56,15 @@ final class CopyTest {
         assertThat(report.objects()).isEqualTo(6);
         assertSameObjects();
         assertThat(copy(fixture.store, target).objects()).isZero();
+    }
+
+    @Test
+    void markOfAnAbandonedTimeline_isCopied() {
+        ObjectName mark = new CatalogName.TimelineMark(Fixture.SYSTEM, TimelineId.of(2), 1).objectName();
+        fixture.put(mark, "abandoned", new byte[] {1});
+
+        assertThat(copy(fixture.store, target).problems()).isEmpty();
+        assertThat(target.names()).contains(mark.value());
     }
 
     @Test

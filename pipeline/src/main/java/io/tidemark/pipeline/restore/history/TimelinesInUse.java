@@ -1,0 +1,60 @@
+package io.tidemark.pipeline.restore.history;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.restore.RestoreSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import reactor.core.publisher.Mono;
+
+/**
+ * The timelines of a cluster that a restore to the newest moment may end on.
+ *
+ * @param lines the newest timeline that is not abandoned, and then those that were in use beside it
+ * @param parallel why each of the others is there; empty if a restore need not ask
+ * @param abandoned the timelines that a person has abandoned
+ * @param stillWritten for each abandoned timeline that was used afterwards, a sentence that says so
+ */
+public record TimelinesInUse(
+        List<Line> lines,
+        List<ParallelTimelines.Parallel> parallel,
+        SortedSet<TimelineId> abandoned,
+        List<String> stillWritten) {
+
+    /** For a cluster that has only one timeline, or no backup. */
+    public static final TimelinesInUse NO_CHOICE =
+            new TimelinesInUse(List.of(), List.of(), Collections.emptySortedSet(), List.of());
+
+    /** A path through the timelines, and the period that a restore along it can reach. */
+    public record Line(TimelinePath path, RestoreSource.Span span) {}
+
+    public TimelinesInUse {
+        lines = List.copyOf(lines);
+        parallel = List.copyOf(parallel);
+        stillWritten = List.copyOf(stillWritten);
+    }
+
+    /** Looks at a system of a repository. Lists the repository again, but only if the system has several timelines. */
+    public static Mono<TimelinesInUse> of(Repository repository, RootInfo.SystemOf system) {
+        return system.timelines().size() < 2 ? Mono.just(NO_CHOICE) : of(repository, system.system());
+    }
+
+    /** Fails with the store's errors, and as a restore does if a history file is missing. */
+    public static Mono<TimelinesInUse> of(Repository repository, SystemIdentifier system) {
+        return new SpanSearch(RestoreSource.of(repository)).inUse(system).defaultIfEmpty(NO_CHOICE);
+    }
+
+    /** Whether a restore asks which timeline is meant. */
+    public boolean isUndecided() {
+        return !parallel.isEmpty();
+    }
+
+    /** Returns the newest timeline that is not abandoned; empty for {@link #NO_CHOICE}. */
+    public Optional<TimelineId> newest() {
+        return lines.stream().findFirst().map(line -> line.path().timeline());
+    }
+}
