@@ -55,10 +55,10 @@ public final class Cluster implements AutoCloseable {
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
-        this(environment, major, repositories, environment.product());
+        this(environment, major, repositories, environment.product(), Map.of());
     }
 
-    private Cluster(TestEnvironment environment, int major, List<String> repositories, Product installed) {
+    private Cluster(TestEnvironment environment, int major, List<String> repositories, Product installed, Map<String, String> variables) {
         this.environment = environment;
         this.major = major;
         this.tde = major == PgTde.MAJOR ? PgTde.everywhere() : null;
@@ -68,6 +68,7 @@ public final class Cluster implements AutoCloseable {
         // A state directory for this cluster alone, so that its commands do not find the daemon of another cluster.
         this.programs = environment
                 .programs()
+                .with(variables)
                 .with(Map.of(
                         "TIDEMARK_KEYS__MEMORY",
                         environment.scratch().given(name + "/state").toString()));
@@ -103,15 +104,29 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a cluster whose servers run pg_tde, so that tables and WAL are encrypted. */
     public static Cluster encrypted(TestEnvironment environment) {
-        PgTde tde = PgTde.installed();
-        Cluster cluster = of(environment);
-        cluster.tde = tde;
-        return cluster;
+        PgTde.installed();
+        return of(environment).withPgTde();
+    }
+
+    /** Lets the servers of this cluster run pg_tde. Call this before the first one is made. */
+    public Cluster withPgTde() {
+        tde = PgTde.installed();
+        return this;
     }
 
     /** Returns a cluster with its own copy of Tidemark, for tests that damage the installation. */
     public static Cluster withOwnInstallation(TestEnvironment environment) {
-        return new Cluster(environment, 17, List.of("local"), environment.anotherInstallation());
+        return new Cluster(environment, 17, List.of("local"), environment.anotherInstallation(), Map.of());
+    }
+
+    /** Returns a cluster of PostgreSQL 17 whose commands start Java with one more option. */
+    public static Cluster withJavaOptions(TestEnvironment environment, List<String> repositories, String option) {
+        return new Cluster(
+                environment,
+                17,
+                repositories,
+                environment.product(),
+                Map.of("TIDEMARK_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + option));
     }
 
     public Path directory() {
@@ -288,7 +303,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Runs {@code tidemark init} with these options, and copies the root that it prints into the configuration. */
     public void initRepositories(String... options) {
-        String said = run("init", options).said();
+        rememberRoot(run("init", options));
+    }
+
+    /** Copies the root that {@code tidemark init} has printed into the configuration. */
+    public void rememberRoot(Programs.Outcome init) {
+        String said = init.said();
         Matcher line = ROOT.matcher(said);
         if (!line.find()) {
             throw new AssertionError("init printed no root: line, but\n" + said);

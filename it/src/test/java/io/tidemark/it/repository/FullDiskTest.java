@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -37,12 +38,12 @@ final class FullDiskTest {
         try (Cluster cluster = Cluster.of(environment)) {
             Path disk = cluster.repository("local");
             assumeTrue(
-                    succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", disk.toString()),
+                    Mounts.succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", disk.toString()),
                     "needs: mount, for which this is not root");
             try {
                 refusedThenTaken(cluster, disk);
             } finally {
-                assertThat(succeeds("umount", disk.toString())).isTrue();
+                assertThat(Mounts.succeeds("umount", disk.toString())).isTrue();
             }
         }
     }
@@ -66,7 +67,7 @@ final class FullDiskTest {
                 .noneMatch(name -> name.equals(segment) || name.equals("manifest"))
                 .noneMatch(name -> name.matches("[0-9a-f]{32}"));
 
-        assertThat(succeeds("mount", "-o", "remount,size=256m", disk.toString()))
+        assertThat(Mounts.succeeds("mount", "-o", "remount,size=256m", disk.toString()))
                 .isTrue();
 
         Programs.Outcome pushed = product.run("archive-push", "pg_wal/" + segment);
@@ -82,7 +83,7 @@ final class FullDiskTest {
     private static void toldOfAFullWalDirectory(Cluster cluster, Product product, String segment)
             throws IOException, InterruptedException {
         Path small = cluster.newDirectory("small");
-        assertThat(succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", small.toString()))
+        assertThat(Mounts.succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", small.toString()))
                 .isTrue();
         try {
             Programs.Outcome full = product.run(
@@ -94,7 +95,7 @@ final class FullDiskTest {
                     .doesNotContain("bug");
             assertThat(filesIn(small)).isEmpty();
         } finally {
-            assertThat(succeeds("umount", small.toString())).isTrue();
+            assertThat(Mounts.succeeds("umount", small.toString())).isTrue();
         }
     }
 
@@ -111,14 +112,5 @@ final class FullDiskTest {
                     .map(file -> file.getFileName().toString())
                     .toList();
         }
-    }
-
-    private static boolean succeeds(String... command) throws IOException, InterruptedException {
-        return new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .waitFor()
-                == 0;
     }
 }

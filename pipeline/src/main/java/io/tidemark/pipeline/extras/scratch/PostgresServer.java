@@ -165,11 +165,16 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Returns a new session of the superuser. The caller closes it. */
     public Connection connect() throws SQLException {
+        return connect("postgres");
+    }
+
+    /** Returns a new session of the superuser in another database. The caller closes it. */
+    public Connection connect(String database) throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("user", SUPERUSER);
         properties.setProperty("password", password);
         properties.setProperty("reWriteBatchedInserts", "true");
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/postgres", properties);
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/" + database, properties);
     }
 
     /**

@@ -1,0 +1,35 @@
+package io.tidemark.it.cluster;
+
+import io.tidemark.pipeline.host.MountedDirectories;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Mounts file systems for scenarios. Only root may do that, and not in every container. */
+public final class Mounts {
+    private Mounts() {}
+
+    /** Runs {@code mount} or {@code umount}, and returns whether it has succeeded. */
+    public static boolean succeeds(String... command) throws IOException {
+        try {
+            return new ProcessBuilder(command)
+                            .redirectErrorStream(true)
+                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(command[0] + " was interrupted");
+        }
+    }
+
+    /** Returns the mount points in a directory and its subdirectories. */
+    public static List<Path> below(Path directory) throws IOException {
+        return MountedDirectories.words(MountedDirectories.MOUNTED, MountedDirectories.MOUNTED_POINT).stream()
+                .map(Path::of)
+                .filter(point -> point.startsWith(directory))
+                .toList();
+    }
+}

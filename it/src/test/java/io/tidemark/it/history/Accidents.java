@@ -1,0 +1,126 @@
+package io.tidemark.it.history;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The steps in which something happens to production, or to what it needs. */
+final class Accidents {
+    private Accidents() {}
+
+    static void crash(History history) throws SQLException, IOException {
+        stopSomehow(history);
+        history.restart();
+    }
+
+    /** Shuts production down, lets it crash, or kills it. */
+    static void stopSomehow(History history) throws SQLException, IOException {
+        Production production = history.production();
+        int how = history.random().nextInt(4);
+        if (how == 0) {
+            history.note("shutdown");
+            production.stop();
+        } else if (how == 1) {
+            history.note("kill -9");
+            production.kill();
+        } else {
+            history.note("crash");
+            production.crash();
+        }
+    }
+
+    /** A server that was once restored asks the archive when it is promoted, so the archive must answer. */
+    static boolean mayPromote(History history) {
+        return history.isHealthy() || history.production().outage() == Production.Outage.ARCHIVING;
+    }
+
+    /** Starts production as a standby and promotes it, so that it goes on with a new timeline. */
+    static void promote(History history) throws SQLException, IOException {
+        Production production = history.production();
+        // The WAL that the archive lacks is in pg_wal, as after a crash.
+        Cluster.execute(production.session(), "ALTER SYSTEM SET restore_command = ''");
+        Cluster.execute(production.session(), "ALTER SYSTEM SET recovery_target_timeline = 'current'");
+        production.crash();
+        production.touch("standby.signal");
+        production.server().start();
+        Cluster.execute(production.session(), "SELECT pg_promote()");
+        Writes.rows(history);
+    }
+
+    /** Makes a standby from the archive and backs it up. Then the primary is lost, and the standby becomes production. */
+    static void failOver(History history) throws Exception {
+        Production production = history.production();
+        // On one host, the standby cannot replay the creation of a tablespace: the directory is the primary's.
+        Backups.online(history);
+        history.archiveEverything();
+        String name = production.newName("standby");
+        PostgresServer standby = new Restores(history).beside(name, "--same-cluster");
+        Path data = standby.dataDirectory();
+        production.linkConfiguration(data);
+        Cluster.makeStandby(
+                standby,
+                "recovery_target_timeline = 'latest'",
+                "primary_conninfo = '" + production.cluster().connection(production.server()) + "'");
+        standby.start();
+        try (Connection session = standby.connect()) {
+            Writes.rows(history);
+            catchUp(history, session);
+            backUp(history, standby);
+            history.archiveEverything();
+            Writes.transaction(history, 5);
+            catchUp(history, session);
+            production.crash();
+            Cluster.execute(session, "SELECT pg_promote()");
+            Cluster.execute(session, "ALTER SYSTEM RESET primary_conninfo");
+        }
+        standby.stopAtOnce();
+        production.replaceBy(data);
+        history.restart();
+    }
+
+    private static void catchUp(History history, Connection standby) throws SQLException {
+        String lsn = Cluster.text(history.production().session(), "SELECT pg_current_wal_flush_lsn()");
+        Cluster.await(standby, "SELECT pg_last_wal_replay_lsn() >= '" + lsn + "'", "the standby has caught up");
+    }
+
+    /** The backup of a standby ends when the primary has archived its last segment. */
+    private static void backUp(History history, PostgresServer standby) throws Exception {
+        List<String> words = Backups.words(history, standby);
+        FutureTask<Programs.Outcome> backup = new FutureTask<>(() -> history.must(words));
+        new Thread(backup, "backup-of-standby").start();
+        while (true) {
+            try {
+                Backups.record(history, backup.get(1, TimeUnit.SECONDS));
+                return;
+            } catch (TimeoutException running) {
+                Cluster.archiveEverything(history.production().session());
+            }
+        }
+    }
+
+    static void beginOutage(History history) throws IOException, SQLException {
+        Production.Outage outage = history.oneOf(List.of(
+                Production.Outage.ARCHIVING,
+                Production.Outage.ARCHIVING,
+                Production.Outage.ARCHIVING,
+                Production.Outage.STORE,
+                Production.Outage.KEYS));
+        history.note(outage.name());
+        history.production().outage(outage);
+        Writes.rows(history);
+    }
+
+    /** Ends the outage. The WAL that has waited is archived late, but the segment that is being written is not. */
+    static void endOutage(History history) throws IOException, SQLException {
+        history.production().outage(null);
+        History.awaitArchiver(history.production().session());
+    }
+}

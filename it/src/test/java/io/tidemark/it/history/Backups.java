@@ -1,0 +1,90 @@
+package io.tidemark.it.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The steps that take backups and look after the repositories. */
+final class Backups {
+    private Backups() {}
+
+    /** Takes a full or an incremental backup of production, from its files or over the connection. */
+    static void online(History history) throws IOException {
+        record(history, history.should(words(history, history.production().server())));
+    }
+
+    static List<String> words(History history, PostgresServer server) {
+        List<String> words = History.words(
+                List.of("backup"),
+                "--set",
+                "cluster.prod.connection=" + history.production().cluster().connection(server),
+                "--set",
+                "backup.archive-timeout=" + (history.isHealthy() ? "60s" : "1s"));
+        words.addAll(history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection"))));
+        return words;
+    }
+
+    static void stopped(History history) throws IOException, SQLException {
+        Production production = history.production();
+        history.archiveEverything();
+        production.stop();
+        record(
+                history,
+                history.must(
+                        List.of("backup", "--from-directory", production.data().toString())));
+        history.restart();
+    }
+
+    static void record(History history, Programs.Outcome backup) {
+        if (backup.succeeded()) {
+            history.note("backup " + Cluster.label(backup));
+            history.backups().put(Cluster.label(backup), history.ledger().head());
+        }
+    }
+
+    static void expire(History history) throws IOException {
+        history.should(History.words(History.RETENTION, "expire"));
+        if (history.isHealthy()) {
+            requireHolds(history);
+        }
+    }
+
+    /** Holds a backup in the first repository only. {@link #copy} must bring the hold to the second one. */
+    static void hold(History history) throws IOException {
+        Set<String> kept = Promises.of(history).backupsIn("first");
+        kept.retainAll(history.backups().keySet());
+        String label = history.oneOf(
+                history.backups().keySet().stream().filter(kept::contains).toList());
+        history.must(List.of("expire", "--hold", label, "--repository", "first"));
+        history.holds().putIfAbsent(label, List.of("first"));
+    }
+
+    static void requireHolds(History history) throws IOException {
+        Promises promises = Promises.of(history);
+        for (Map.Entry<String, List<String>> hold : history.holds().entrySet()) {
+            for (String repository : hold.getValue()) {
+                assertThat(promises.backupsIn(repository))
+                        .as("the backups that " + repository + " keeps")
+                        .contains(hold.getKey());
+            }
+        }
+    }
+
+    static void copy(History history) throws IOException {
+        Set<String> before = Promises.of(history).expiredIn("second");
+        if (history.should(List.of("copy", "--to", "second")).succeeded()) {
+            history.holds().replaceAll((label, old) -> before.contains(label) ? old : List.of("first", "second"));
+        }
+    }
+
+    static void repair(History history) throws IOException {
+        history.should(List.of("repair"));
+    }
+}

@@ -1,0 +1,187 @@
+package io.tidemark.it.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.history.CommitLedger.Commit;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/** One history while it runs: it draws steps, and holds what they share. */
+final class History {
+    /** Two backups stay, and all others are removed as early as Tidemark allows. */
+    static final List<String> RETENTION = List.of(
+            "--set", "cluster.prod.retention.keep-last=2", "--set", "cluster.prod.retention.grace=0s");
+
+    private final Random random;
+    private final Production production;
+    private final HostedCommands commands;
+    private final List<String> log;
+    private final CommitLedger ledger = new CommitLedger();
+    private final Map<String, Commit> backups = new LinkedHashMap<>();
+    private final Map<String, List<String>> holds = new LinkedHashMap<>();
+    private String lastPlan = "";
+
+    /** @param log gets a line for each step, commit and command */
+    History(Random random, Production production, HostedCommands commands, List<String> log) {
+        this.random = random;
+        this.production = production;
+        this.commands = commands;
+        this.log = log;
+    }
+
+    /** Sets the cluster up, runs so many random steps, and restores what is there in the end. */
+    void run(int steps) throws Exception {
+        production.cluster().rememberRoot(must(List.of("init", "--without-recovery-key")));
+        if (production.layout().daemon()) {
+            production.startDaemon();
+        }
+        production.server().start();
+        Writes.begin(this);
+        archiveEverything();
+        Backups.online(this);
+        for (int i = 0; i < steps; i++) {
+            Step step = drawStep();
+            log.add(step.name());
+            step.run(this);
+        }
+        log.add("THE END");
+        production.outage(null);
+        archiveEverything();
+        Backups.requireHolds(this);
+        new Restores(this).copy(Target.latest(this));
+    }
+
+    private Step drawStep() {
+        List<Step> lots = new ArrayList<>();
+        Arrays.stream(Step.values()).forEach(step -> {
+            for (int i = 0; i < step.weight(this); i++) {
+                lots.add(step);
+            }
+        });
+        return oneOf(lots);
+    }
+
+    Random random() {
+        return random;
+    }
+
+    <T> T oneOf(Collection<T> all) {
+        return List.copyOf(all).get(random.nextInt(all.size()));
+    }
+
+    Production production() {
+        return production;
+    }
+
+    Layout layout() {
+        return production.layout();
+    }
+
+    CommitLedger ledger() {
+        return ledger;
+    }
+
+    /** The last commit in each backup, by label. */
+    Map<String, Commit> backups() {
+        return backups;
+    }
+
+    /** The repositories that must keep each held backup, by label. */
+    Map<String, List<String>> holds() {
+        return holds;
+    }
+
+    boolean isHealthy() {
+        return production.outage() == null;
+    }
+
+    void note(String line) {
+        log.add("    " + line);
+    }
+
+    /** The output of the last restore that succeeded, for the report of a failure. */
+    String lastPlan() {
+        return lastPlan;
+    }
+
+    void lastPlan(String output) {
+        lastPlan = output;
+    }
+
+    /** Runs statements on production, and records their commit. */
+    void commit(String sql, Contents after) throws SQLException {
+        Cluster.execute(production.session(), sql);
+        committed(sql, after);
+    }
+
+    void committed(String what, Contents after) throws SQLException {
+        note(ledger.record(production.session(), what, after).toString());
+    }
+
+    /** Waits until PostgreSQL has archived all its WAL. Nothing may be out of order. */
+    void archiveEverything() throws SQLException {
+        Connection session = production.session();
+        Cluster.execute(session, "SELECT pg_create_restore_point('segment ends'), pg_switch_wal()");
+        awaitArchiver(session);
+        ledger.archived(CommitLedger.timeline(session));
+    }
+
+    /** Waits until all finished WAL files are archived. After failures the archiver sleeps, and a reload wakes it. */
+    static void awaitArchiver(Connection session) throws SQLException {
+        Cluster.await(session, """
+                SELECT CASE WHEN count(*) = 0 THEN true
+                            WHEN pg_conf_load_time() < clock_timestamp() - interval '1 s' THEN NOT pg_reload_conf()
+                       END
+                FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
+                """, "no WAL file waits to be archived");
+    }
+
+    /** Starts production again after it was stopped. It must have every acknowledged commit. */
+    void restart() throws SQLException {
+        production.server().start();
+        Cluster.awaitPromotion(production.session());
+        assertThat(Contents.of(production.session())).as("production").isEqualTo(ledger.contents());
+    }
+
+    /** Runs a command of Tidemark. It may fail, but never with a bug or with a complaint about its options. */
+    Programs.Outcome tidemark(List<String> words) throws IOException {
+        List<String> all = new ArrayList<>(words);
+        all.addAll(List.of(
+                "--config", production.cluster().product().configuration().toString()));
+        Programs.Outcome outcome = commands.run(all);
+        if (!words.contains("--json")) {
+            note("tidemark " + String.join(" ", words) + " -> " + outcome.exit()
+                    + (outcome.succeeded() ? "" : "\n        " + outcome.errors().strip()));
+        }
+        assertThat(outcome.exit()).as(outcome.said()).isNotEqualTo(70);
+        return outcome;
+    }
+
+    /** Runs a command that must succeed. */
+    Programs.Outcome must(List<String> words) throws IOException {
+        Programs.Outcome outcome = tidemark(words);
+        assertThat(outcome.exit()).as(outcome.said()).isZero();
+        return outcome;
+    }
+
+    /** Runs a command that must succeed unless something is out of order. */
+    Programs.Outcome should(List<String> words) throws IOException {
+        return isHealthy() ? must(words) : tidemark(words);
+    }
+
+    static List<String> words(List<String> first, String... more) {
+        List<String> all = new ArrayList<>(first);
+        all.addAll(List.of(more));
+        return all;
+    }
+}

@@ -1,0 +1,56 @@
+package io.tidemark.it.history;
+
+import java.util.List;
+import java.util.Random;
+
+/**
+ * How a cluster and its backups are set up. It stays the same for a whole history.
+ *
+ * @param tablespace whether there is a tablespace from the start; steps may make more
+ * @param linkedConfiguration whether {@code postgresql.conf} is a link to a file outside of the data directory
+ * @param repositories as {@code Cluster} takes them: a {@code ?} makes one optional
+ * @param bucket whether the second repository is in a bucket of S3
+ * @param processors how many processors Java sees
+ * @param encrypted whether pg_tde encrypts tables and WAL
+ */
+record Layout(
+        Wal wal,
+        boolean tablespace,
+        boolean linkedConfiguration,
+        List<String> repositories,
+        boolean bucket,
+        boolean daemon,
+        int processors,
+        boolean encrypted) {
+    /** Where {@code pg_wal} is. */
+    enum Wal {
+        PLAIN,
+        LINKED,
+        /** A mount point in the data directory. If the test may not mount, the directory is plain. */
+        MOUNTED
+    }
+
+    /**
+     * Draws a layout. Most have the daemon, because each WAL file starts a Java process without it. A seed gives the same layout
+     * with and without a server for pg_tde, apart from the encryption.
+     */
+    static Layout drawn(Random random) {
+        List<String> repositories = List.of(
+                        List.of("first"), List.of("first"), List.of("first", "second"), List.of("first", "second?"))
+                .get(random.nextInt(4));
+        return new Layout(
+                Wal.values()[random.nextInt(Wal.values().length)],
+                random.nextInt(3) == 0,
+                random.nextInt(4) == 0,
+                repositories,
+                random.nextInt(4) == 0 && repositories.size() > 1,
+                random.nextInt(8) != 0,
+                random.nextBoolean() ? 2 : 16,
+                (random.nextInt(4) == 0 && System.getProperty("tidemark.pg_tde") != null)
+                        || Boolean.getBoolean("tidemark.encrypted"));
+    }
+
+    boolean hasSecondRepository() {
+        return repositories.size() > 1;
+    }
+}

@@ -1,0 +1,258 @@
+package io.tidemark.it.history;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster of one history, set up as its {@link Layout} says: the server, its disks, and what is out of order now. */
+final class Production implements AutoCloseable {
+    /** What can be out of order. */
+    enum Outage {
+        /** {@code archive_command} fails before it reaches Tidemark. */
+        ARCHIVING,
+        /** The first repository cannot be read or written. */
+        STORE,
+        /** The key file cannot be read. */
+        KEYS
+    }
+
+    private final TestEnvironment environment;
+    private final Layout layout;
+    private final Cluster cluster;
+    private final PostgresServer server;
+    private @Nullable Path mounted;
+    private @Nullable Connection session;
+    private @Nullable Outage outage;
+    private int names;
+
+    Production(TestEnvironment environment, S3Servers buckets, Layout layout) throws IOException {
+        this.environment = environment;
+        this.layout = layout;
+        cluster = Cluster.withJavaOptions(
+                environment, layout.repositories(), "-XX:ActiveProcessorCount=" + layout.processors());
+        if (layout.encrypted()) {
+            cluster.withPgTde();
+        }
+        if (layout.bucket()) {
+            cluster.inBucket("second", buckets.s3proxy().http());
+        }
+        cluster.withKeys(cluster.keys() + """
+                  memory: %s/state
+                daemon: { start: never, metrics: "off" }
+                backup: { checkpoint: fast }
+                """.formatted(cluster.directory()));
+        // A restore in place renames the data directory.
+        give(cluster.directory());
+        server = cluster.newServer(
+                Map.of(
+                        "archive_command",
+                        "test ! -e " + brokenArchiving() + " && "
+                                + cluster.product().archiveCommand(),
+                        "fsync",
+                        "off",
+                        "wal_retrieve_retry_interval",
+                        "100ms",
+                        "min_wal_size",
+                        "4MB"),
+                layout.wal() == Layout.Wal.LINKED
+                        ? new String[] {"--wal-segsize=1", "--waldir=" + cluster.newDirectory("wal")}
+                        : new String[] {"--wal-segsize=1"});
+        if (layout.wal() == Layout.Wal.MOUNTED) {
+            mountWal();
+        }
+        if (layout.linkedConfiguration()) {
+            Files.move(data().resolve("postgresql.conf"), cluster.directory().resolve("postgresql.conf"));
+            linkConfiguration(data());
+        }
+    }
+
+    private void give(Path path) {
+        environment.scratch().account().give(path);
+    }
+
+    private void mountWal() throws IOException {
+        Path disk = cluster.directory().resolve("wal");
+        Path wal = data().resolve("pg_wal");
+        Files.move(wal, disk);
+        cluster.newDirectory("data/pg_wal");
+        if (Mounts.succeeds("mount", "--bind", disk.toString(), wal.toString())) {
+            mounted = wal;
+        } else {
+            Files.delete(wal);
+            Files.move(disk, wal);
+        }
+    }
+
+    /** Does what an administrator does on a new machine, if the backup has no configuration file. */
+    void linkConfiguration(Path data) throws IOException {
+        Path link = data.resolve("postgresql.conf");
+        if (layout.linkedConfiguration() && !Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+            give(Files.createSymbolicLink(link, cluster.directory().resolve("postgresql.conf")));
+        }
+    }
+
+    void startDaemon() {
+        Programs.Running daemon = cluster.product().start("daemon");
+        Cluster.await(
+                server,
+                () -> Files.exists(cluster.directory().resolve("state/daemon.socket"))
+                        || !daemon.process().isAlive(),
+                "the daemon listens");
+        if (!daemon.process().isAlive()) {
+            throw new AssertionError("the daemon has ended\n"
+                    + daemon.outcome(Duration.ZERO).said());
+        }
+    }
+
+    Layout layout() {
+        return layout;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    PostgresServer server() {
+        return server;
+    }
+
+    Path data() {
+        return server.dataDirectory();
+    }
+
+    boolean hasMountedWal() {
+        return mounted != null;
+    }
+
+    /** Returns a name that nothing else in this history has. */
+    String newName(String kind) {
+        names++;
+        return kind + names;
+    }
+
+    Connection session() throws SQLException {
+        if (session == null) {
+            session = server.connect();
+        }
+        return session;
+    }
+
+    private void disconnect() throws SQLException {
+        if (session != null) {
+            session.close();
+            session = null;
+        }
+    }
+
+    void stop() throws SQLException {
+        disconnect();
+        server.stop();
+    }
+
+    /** Stops the server without a checkpoint. */
+    void crash() throws SQLException {
+        disconnect();
+        server.stopAtOnce();
+    }
+
+    /** Kills all processes of the server, which leaves its {@code postmaster.pid}. */
+    void kill() throws SQLException, IOException {
+        disconnect();
+        ProcessHandle postmaster = ProcessHandle.of(Long.parseLong(
+                        Files.readAllLines(data().resolve("postmaster.pid")).get(0)))
+                .orElseThrow();
+        List<ProcessHandle> all = new ArrayList<>(List.of(postmaster));
+        all.addAll(postmaster.descendants().toList());
+        all.forEach(ProcessHandle::destroyForcibly);
+        Cluster.await(server, () -> all.stream().noneMatch(ProcessHandle::isAlive), "the killed processes are gone");
+    }
+
+    /** Makes an empty file in the data directory, such as {@code standby.signal}. */
+    void touch(String name) throws IOException {
+        give(Files.createFile(data().resolve(name)));
+    }
+
+    /** Puts the data directory of a stopped standby in the place of production's, whose disks are lost. */
+    void replaceBy(Path standby) throws IOException {
+        List<Path> disks = directories();
+        unmount();
+        disks.forEach(ScratchDirectory::delete);
+        Files.move(standby, data());
+    }
+
+    /** Returns the data directory, and the directories that its {@code pg_wal} and its tablespaces link to. */
+    List<Path> directories() throws IOException {
+        List<Path> all = new ArrayList<>(List.of(data()));
+        try (Stream<Path> tablespaces = Files.list(data().resolve("pg_tblspc"))) {
+            for (Path link : Stream.concat(Stream.of(data().resolve("pg_wal")), tablespaces)
+                    .filter(Files::isSymbolicLink)
+                    .toList()) {
+                all.add(link.toRealPath());
+            }
+        }
+        return all;
+    }
+
+    @Nullable
+    Outage outage() {
+        return outage;
+    }
+
+    /** Begins an outage and ends the one before it; null ends it only. */
+    void outage(@Nullable Outage next) throws IOException {
+        Files.deleteIfExists(brokenArchiving());
+        if (next == Outage.ARCHIVING) {
+            Files.createFile(brokenArchiving());
+        }
+        if (next == Outage.STORE || outage == Outage.STORE) {
+            permit(cluster.repository("first"), next == Outage.STORE ? "---------" : "rwx------");
+        }
+        if (next == Outage.KEYS || outage == Outage.KEYS) {
+            permit(cluster.directory().resolve("box.key"), next == Outage.KEYS ? "---------" : "rw-------");
+        }
+        outage = next;
+    }
+
+    private static void permit(Path path, String permissions) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+
+    private Path brokenArchiving() {
+        return cluster.directory().resolve("archiving-is-broken");
+    }
+
+    private void unmount() throws IOException {
+        if (mounted != null) {
+            // A faulty restore may have renamed the directory above the mount point.
+            for (Path point : Mounts.below(cluster.directory())) {
+                Mounts.succeeds("umount", "--lazy", point.toString());
+            }
+            mounted = null;
+        }
+    }
+
+    @Override
+    public void close() throws IOException, SQLException {
+        crash();
+        outage(null);
+        unmount();
+        cluster.close();
+    }
+}

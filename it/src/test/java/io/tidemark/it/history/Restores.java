@@ -1,0 +1,256 @@
+package io.tidemark.it.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.IntegrityCheck;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.history.CommitLedger.Commit;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The steps that restore, and the two rules that every restore must keep:
+ * <ul>
+ * <li>After exit code 0 the server starts, has exactly the ledger's rows for the target, and passes amcheck. A refusal leaves the
+ * directories as they were.
+ * <li>What {@code info} calls recoverable is not refused.
+ * </ul>
+ */
+final class Restores {
+    private static final Pattern TABLESPACE_HINT = Pattern.compile("--tablespace-map (/[^=\\s]+)=");
+
+    private final History history;
+    private final Production production;
+
+    Restores(History history) {
+        this.history = history;
+        this.production = history.production();
+    }
+
+    /** Restores a copy beside production. */
+    void copy() throws IOException, SQLException {
+        if (history.isHealthy() && history.random().nextInt(3) != 0) {
+            history.archiveEverything();
+        }
+        copy(Target.drawn(
+                history, Promises.of(history), Target.Wal.ARCHIVE, CommitLedger.timeline(production.session())));
+    }
+
+    void copy(Target target) throws IOException, SQLException {
+        String name = production.newName("copy");
+        Path directory = production.cluster().directory().resolve(name);
+        List<String> words = History.words(target.words(), "--to", directory.toString());
+        Set<String> usable = null;
+        Set<String> databases = target.expected().get(0).contents().databases();
+        if (target.expected().size() == 1
+                && !databases.isEmpty()
+                && history.random().nextBoolean()
+                && !history.layout().encrypted()) {
+            String database = history.oneOf(History.words(List.copyOf(databases), "postgres"));
+            words.addAll(List.of("--database", database));
+            usable = Set.of(database);
+        }
+        if (restored(words, target, List.of(directory), this::elsewhere)) {
+            PostgresServer server = production.cluster().serverOn(name);
+            verified(server, target, usable);
+            production.cluster().destroy(server);
+        }
+    }
+
+    /** Restores all of the archive into a new directory, which must succeed. Returns its server, which is not started. */
+    PostgresServer beside(String name, String... options) throws IOException {
+        Path directory = production.cluster().directory().resolve(name);
+        List<String> words = History.words(List.of(options), "--to", directory.toString());
+        assertThat(restored(words, Target.latest(history), List.of(directory), this::elsewhere))
+                .as("the restore has succeeded")
+                .isTrue();
+        return production.cluster().serverOn(name);
+    }
+
+    private String elsewhere(String tablespace) {
+        return tablespace + "-" + production.newName("mapped");
+    }
+
+    /** Stops production in some way, and restores in its place or over it. */
+    void production() throws IOException, SQLException {
+        Writes.rows(history);
+        long timeline = CommitLedger.timeline(production.session());
+        Accidents.stopSomehow(history);
+        Target target = Target.drawn(history, Promises.of(history), Target.Wal.ARCHIVE_AND_DIRECTORY, timeline);
+        boolean inPlace = history.random().nextBoolean();
+        List<String> words = new ArrayList<>(target.words());
+        words.addAll(
+                inPlace
+                        ? List.of("--in-place")
+                        : List.of(
+                                "--delta",
+                                "--same-cluster",
+                                "--to",
+                                production.data().toString()));
+        boolean oneDatabase = history.random().nextInt(8) == 0;
+        if (oneDatabase) {
+            // Production must come back with all of its databases, or not at all.
+            words.addAll(List.of("--database", "postgres"));
+        }
+        // These are refused for a reason that info does not know: a mount point cannot move, and pg_tde's WAL cannot be read.
+        boolean supported = !oneDatabase
+                && !(inPlace && production.hasMountedWal())
+                && !history.layout().encrypted();
+        if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
+            history.restart();
+        }
+    }
+
+    static boolean mayLoseDataDisk(History history) {
+        return Accidents.mayPromote(history)
+                && !history.layout().encrypted()
+                && Files.isSymbolicLink(history.production().data().resolve("pg_wal"));
+    }
+
+    /** The data directory is lost, and the disks with {@code pg_wal} and the tablespaces survive. */
+    void afterLostDataDisk() throws IOException, SQLException {
+        Writes.rows(history);
+        Target target = Target.head(history, CommitLedger.timeline(production.session()));
+        production.crash();
+        List<Path> directories = production.directories();
+        Path wal = production.data().resolve("pg_wal").toRealPath();
+        ScratchDirectory.delete(production.data());
+        assertThat(restored(
+                        List.of("--in-place", "--tablespace-map", "pg_wal=" + wal),
+                        target,
+                        directories,
+                        UnaryOperator.identity()))
+                .as("the restore has succeeded")
+                .isTrue();
+        production.linkConfiguration(production.data());
+        goOn(target, wal);
+    }
+
+    private boolean replaced(List<String> words, Target target, List<Path> directories)
+            throws IOException, SQLException {
+        Path wal = production.data().resolve("pg_wal").toRealPath();
+        if (!restored(words, target, directories, UnaryOperator.identity())) {
+            return false;
+        }
+        goOn(target, wal);
+        return true;
+    }
+
+    private void goOn(Target target, Path wal) throws IOException, SQLException {
+        assertThat(production.data().resolve("pg_wal").toRealPath())
+                .as("where pg_wal is")
+                .isEqualTo(wal);
+        if (production.hasMountedWal()) {
+            assertThat(Mounts.below(production.data())).as("mount points").containsExactly(wal);
+        }
+        history.ledger().goOnFrom(verified(production.server(), target, null), Instant.now());
+    }
+
+    /**
+     * Runs a restore. If it asks for a timeline or for the place of a tablespace, it gets the answer that a user would give.
+     *
+     * @param directories what a refusal must leave as it is
+     * @param place returns where a tablespace shall go
+     * @return whether it has ended with 0
+     */
+    private boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
+            throws IOException {
+        boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history));
+        List<String> words = new ArrayList<>(List.of("restore"));
+        words.addAll(options);
+        Map<Path, String> before = listing(directories);
+        while (true) {
+            Programs.Outcome outcome = history.tidemark(words);
+            if (outcome.succeeded()) {
+                history.note("expected: " + target.expected());
+                history.lastPlan(outcome.said());
+                return true;
+            }
+            assertThat(listing(directories)).as("the files after a refusal").isEqualTo(before);
+            Matcher tablespace = TABLESPACE_HINT.matcher(outcome.errors());
+            if (tablespace.find() && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
+                words.addAll(List.of("--tablespace-map", tablespace.group(1) + "=" + place.apply(tablespace.group(1))));
+            } else if (outcome.errors().contains("--timeline") && !words.contains("--timeline")) {
+                words.addAll(List.of("--timeline", Long.toString(target.timeline())));
+            } else {
+                assertThat(mustSucceed)
+                        .as("info calls this target recoverable: %s", target.expected())
+                        .isFalse();
+                return false;
+            }
+        }
+    }
+
+    /** Returns the size and the time of the last change of everything in these directories. */
+    private static Map<Path, String> listing(List<Path> directories) throws IOException {
+        Map<Path, String> listing = new TreeMap<>();
+        for (Path directory : directories.stream().filter(Files::exists).toList()) {
+            try (Stream<Path> all = Files.walk(directory)) {
+                for (Path path : all.toList()) {
+                    BasicFileAttributes found =
+                            Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                    listing.put(path, found.size() + " " + found.lastModifiedTime());
+                }
+            }
+        }
+        return listing;
+    }
+
+    /**
+     * Starts a restored server and compares it with the ledger.
+     *
+     * @param usable the databases that came back with their data; null for all
+     * @return the commit that the server has as its last one
+     */
+    private Commit verified(PostgresServer server, Target target, Set<String> usable) throws SQLException {
+        server.start();
+        try (Connection session = server.connect()) {
+            Cluster.awaitPromotion(session);
+            Contents found = Contents.of(session);
+            Commit commit = target.expected().stream()
+                    .filter(one -> one.contents().equals(found))
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("the server has " + found + "\nthat is: "
+                            + history.ledger().all().stream()
+                                    .filter(one -> one.contents().equals(found))
+                                    .toList()));
+            for (String database : found.databases()) {
+                if (usable == null || usable.contains(database)) {
+                    assertThat(canLogIn(server, database)).as("login to " + database).isTrue();
+                } else {
+                    // This login may fail, but the server must go on.
+                    canLogIn(server, database);
+                }
+            }
+            IntegrityCheck.check(session);
+            return commit;
+        }
+    }
+
+    private static boolean canLogIn(PostgresServer server, String database) {
+        try (Connection session = server.connect(database)) {
+            return !Cluster.text(session, "SELECT count(*) FROM pg_attribute").equals("0");
+        } catch (SQLException refused) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.tidemark.it.history;
+
+import java.util.function.Predicate;
+
+/** The steps that a history is drawn from. A new feature adds one constant. */
+enum Step {
+    WRITE(8, history -> true, Writes::rows),
+    CHANGE_TABLES(4, history -> true, Writes::table),
+    CHANGE_DATABASES(2, history -> true, Writes::database),
+    CREATE_TABLESPACE(1, history -> history.layout().tablespace(), Writes::tablespace),
+    VACUUM_FULL(1, history -> true, Writes::vacuumFull),
+    RESTORE_POINT(1, history -> true, Writes::restorePoint),
+    ROTATE_PRINCIPAL_KEY(2, history -> history.layout().encrypted(), Writes::rotateKey),
+
+    BACKUP(4, history -> true, Backups::online),
+    BACKUP_WHILE_STOPPED(1, History::isHealthy, Backups::stopped),
+    EXPIRE(2, history -> true, Backups::expire),
+    HOLD(1, History::isHealthy, Backups::hold),
+    COPY(3, history -> history.layout().hasSecondRepository(), Backups::copy),
+    REPAIR(1, history -> true, Backups::repair),
+
+    CRASH(1, history -> true, Accidents::crash),
+    PROMOTE(3, Accidents::mayPromote, Accidents::promote),
+    FAIL_OVER(1, History::isHealthy, Accidents::failOver),
+    BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
+    END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
+
+    RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),
+    RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
+    LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
+
+    /** What a step does. It fails if Tidemark breaks a rule. */
+    interface Action {
+        void run(History history) throws Exception;
+    }
+
+    private final int weight;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    private final Predicate<History> possible;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a function without state
+    private final Action action;
+
+    Step(int weight, Predicate<History> possible, Action action) {
+        this.weight = weight;
+        this.possible = possible;
+        this.action = action;
+    }
+
+    /** Returns how many lots the step has in the next draw; 0 if it is not possible now. */
+    int weight(History history) {
+        return possible.test(history) ? weight : 0;
+    }
+
+    void run(History history) throws Exception {
+        action.run(history);
+    }
+}

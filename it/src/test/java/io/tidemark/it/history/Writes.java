@@ -1,0 +1,137 @@
+package io.tidemark.it.history;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** The steps in which users change production. */
+final class Writes {
+    static final String POINT = "restore point ";
+    static final String DROP = "DROP TABLE ";
+
+    private static final int IDS = 600;
+
+    private Writes() {}
+
+    /** Makes the table that is never dropped. */
+    static void begin(History history) throws SQLException {
+        history.commit("CREATE EXTENSION amcheck", Contents.EMPTY);
+        create(history, "t0", "");
+        if (history.layout().tablespace()) {
+            tablespace(history);
+        }
+        rows(history);
+    }
+
+    /** Commits a few transactions. Some are small, and some fill most of a WAL segment. */
+    static void rows(History history) throws SQLException {
+        for (int i = history.random().nextInt(3); i >= 0; i--) {
+            transaction(history, history.random().nextInt(3) == 0 ? IDS : 5);
+        }
+    }
+
+    static void transaction(History history, int size) throws SQLException {
+        Random random = history.random();
+        Contents before = history.ledger().contents();
+        String table = history.oneOf(before.tables().keySet());
+        Map<Integer, String> changed = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            changed.put(random.nextInt(IDS), text(random));
+        }
+        int deleted = random.nextInt(IDS);
+        changed.remove(deleted);
+        Connection session = history.production().session();
+        try (PreparedStatement change = session.prepareStatement("""
+                WITH gone AS (DELETE FROM %1$s WHERE id = ?)
+                INSERT INTO %1$s SELECT * FROM unnest(?::integer[], ?::text[])
+                ON CONFLICT (id) DO UPDATE SET content = excluded.content
+                """.formatted(table))) {
+            change.setInt(1, deleted);
+            change.setArray(2, session.createArrayOf("integer", changed.keySet().toArray()));
+            change.setArray(3, session.createArrayOf("text", changed.values().toArray()));
+            change.executeUpdate();
+        }
+        Map<Integer, String> rows = new TreeMap<>(before.tables().get(table));
+        rows.remove(deleted);
+        rows.putAll(changed);
+        history.committed(changed.size() + " rows into " + table, before.withTable(table, rows));
+    }
+
+    /** Returns text that does not compress well. */
+    private static String text(Random random) {
+        StringBuilder text = new StringBuilder();
+        for (int words = 40 + random.nextInt(100); words > 0; words--) {
+            text.append(Long.toString(random.nextLong(), 36));
+        }
+        return text.toString();
+    }
+
+    /** Creates, drops or truncates a table. There are few names, so they are used again. */
+    static void table(History history) throws SQLException {
+        Contents before = history.ledger().contents();
+        String table = "t" + (1 + history.random().nextInt(2));
+        if (!before.tables().containsKey(table)) {
+            create(history, table, "");
+            rows(history);
+        } else if (history.random().nextInt(3) == 0) {
+            history.commit("TRUNCATE " + table, before.withTable(table, Map.of()));
+        } else {
+            history.commit(DROP + table, before.withoutTable(table));
+        }
+    }
+
+    private static void create(History history, String table, String where) throws SQLException {
+        history.commit(
+                "CREATE TABLE " + table + " (id integer PRIMARY KEY, content text NOT NULL)" + where,
+                history.ledger().contents().withTable(table, Map.of()));
+    }
+
+    static void tablespace(History history) throws SQLException {
+        String name = history.production().newName("space");
+        Path directory = history.production().cluster().newDirectory(name);
+        history.commit(
+                "CREATE TABLESPACE " + name + " LOCATION '" + directory + "'",
+                history.ledger().contents());
+        create(history, "in_" + name, " TABLESPACE " + name);
+        rows(history);
+    }
+
+    /** Creates or drops a database. Its files are copied, which writes little WAL. */
+    static void database(History history) throws SQLException {
+        Contents before = history.ledger().contents();
+        String name = "db" + history.random().nextInt(2);
+        history.commit(
+                before.databases().contains(name)
+                        ? "DROP DATABASE " + name
+                        : "CREATE DATABASE " + name + " TEMPLATE template0 STRATEGY file_copy",
+                before.toggling(name));
+    }
+
+    /** Writes a table again, or one of the catalogs that hold the names of tables. */
+    static void vacuumFull(History history) throws SQLException {
+        history.commit(
+                "VACUUM FULL " + history.oneOf(List.of("t0", "pg_class", "pg_class, pg_namespace, pg_database, t0")),
+                history.ledger().contents());
+    }
+
+    /** Makes a restore point, and then a commit that changes nothing, which the ledger records under its name. */
+    static void restorePoint(History history) throws SQLException {
+        String name = history.production().newName("point");
+        Connection session = history.production().session();
+        Cluster.execute(session, "SELECT pg_create_restore_point('" + name + "')");
+        Cluster.execute(session, "COMMENT ON TABLE t0 IS '" + name + "'");
+        history.committed(POINT + name, history.ledger().contents());
+    }
+
+    static void rotateKey(History history) throws SQLException {
+        PgTde.rotate(history.production().session(), history.production().newName("key"), "ring");
+        rows(history);
+    }
+}
