@@ -76,10 +76,10 @@ public final class CommandHost {
             Invocation invocation = Commands.parse(words);
             Wiring wiring = new Wiring(invocation.options(), console, contract);
             try {
-                return contract.number(requireNonNull(Mono.defer(
-                                () -> invocation.verb().run(wiring))
-                        .defaultIfEmpty(ExitCode.DONE)
-                        .block(LIMIT)));
+                return contract.number(
+                        requireNonNull(Mono.defer(() -> invocation.verb().run(wiring))
+                                .defaultIfEmpty(ExitCode.DONE)
+                                .block(LIMIT)));
             } finally {
                 wiring.settle();
             }

@@ -58,7 +58,12 @@ public final class Cluster implements AutoCloseable {
         this(environment, major, repositories, environment.product(), Map.of());
     }
 
-    private Cluster(TestEnvironment environment, int major, List<String> repositories, Product installed, Map<String, String> variables) {
+    private Cluster(
+            TestEnvironment environment,
+            int major,
+            List<String> repositories,
+            Product installed,
+            Map<String, String> variables) {
         this.environment = environment;
         this.major = major;
         this.tde = major == PgTde.MAJOR ? PgTde.everywhere() : null;

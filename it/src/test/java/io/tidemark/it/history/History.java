@@ -19,8 +19,8 @@ import java.util.Random;
 /** One history while it runs: it draws steps, and holds what they share. */
 final class History {
     /** Two backups stay, and all others are removed as early as Tidemark allows. */
-    static final List<String> RETENTION = List.of(
-            "--set", "cluster.prod.retention.keep-last=2", "--set", "cluster.prod.retention.grace=0s");
+    static final List<String> RETENTION =
+            List.of("--set", "cluster.prod.retention.keep-last=2", "--set", "cluster.prod.retention.grace=0s");
 
     private final Random random;
     private final Production production;
@@ -39,8 +39,8 @@ final class History {
         this.log = log;
     }
 
-    /** Sets the cluster up, runs so many random steps, and restores what is there in the end. */
-    void run(int steps) throws Exception {
+    /** Sets the cluster up, and takes the first backup. */
+    void begin() throws IOException, SQLException {
         production.cluster().rememberRoot(must(List.of("init", "--without-recovery-key")));
         if (production.layout().daemon()) {
             production.startDaemon();
@@ -49,11 +49,18 @@ final class History {
         Writes.begin(this);
         archiveEverything();
         Backups.online(this);
+    }
+
+    void drawSteps(int steps) throws Exception {
         for (int i = 0; i < steps; i++) {
             Step step = drawStep();
             log.add(step.name());
             step.run(this);
         }
+    }
+
+    /** Ends all outages. The archive must then have every commit of production. */
+    void end() throws IOException, SQLException {
         log.add("THE END");
         production.outage(null);
         archiveEverything();
@@ -161,7 +168,9 @@ final class History {
         Programs.Outcome outcome = commands.run(all);
         if (!words.contains("--json")) {
             note("tidemark " + String.join(" ", words) + " -> " + outcome.exit()
-                    + (outcome.succeeded() ? "" : "\n        " + outcome.errors().strip()));
+                    + (outcome.succeeded()
+                            ? ""
+                            : "\n        " + outcome.errors().strip()));
         }
         assertThat(outcome.exit()).as(outcome.said()).isNotEqualTo(70);
         return outcome;

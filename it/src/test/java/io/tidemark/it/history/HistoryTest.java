@@ -3,15 +3,7 @@ package io.tidemark.it.history;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
@@ -28,14 +20,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class HistoryTest {
     private static final int STEPS = 14;
 
-    private final TestEnvironment environment;
-    private final S3Servers buckets;
-    /** By the number of processors that they see. */
-    private final Map<Integer, HostedCommands> hosts = new HashMap<>();
+    private final Histories histories;
 
     HistoryTest(TestEnvironment environment, S3Servers buckets) {
-        this.environment = environment;
-        this.buckets = buckets;
+        histories = new Histories(environment, buckets);
     }
 
     static LongStream seeds() {
@@ -49,40 +37,11 @@ final class HistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyRestore_hasExactlyTheRowsOfItsTarget(long seed) throws Exception {
-        // The first numbers of Random are nearly the same for neighbouring seeds.
-        Random random = new Random(new SplittableRandom(seed).nextLong());
-        Layout layout = Layout.drawn(random);
-        List<String> log = Collections.synchronizedList(new ArrayList<>());
-        try (Production production = new Production(environment, buckets, layout)) {
-            History history = new History(random, production, host(layout.processors()), log);
-            try {
-                history.run(STEPS);
-            } catch (Exception | AssertionError failure) {
-                String report = "seed %d failed: %s\n%s\n%s\nthe last plan:\n%s\nthe log of production:\n%s"
-                        .formatted(
-                                seed,
-                                failure,
-                                layout,
-                                String.join("\n", log),
-                                history.lastPlan(),
-                                production.server().lastLog());
-                System.out.println(report);
-                throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
-            }
-        }
-        System.out.println("seed " + seed + " passed: " + layout + ", "
-                + log.stream().filter(line -> line.contains("expected: ")).count() + " restores");
-    }
-
-    private HostedCommands host(int processors) throws IOException {
-        if (!hosts.containsKey(processors)) {
-            hosts.put(processors, new HostedCommands(environment, processors));
-        }
-        return hosts.get(processors);
+        histories.run(seed, Layout.drawn(Histories.random(seed)), history -> history.drawSteps(STEPS));
     }
 
     @AfterAll
-    void endHosts() {
-        hosts.values().forEach(HostedCommands::close);
+    void end() {
+        histories.close();
     }
 }

@@ -116,8 +116,8 @@ final class Production implements AutoCloseable {
                         || !daemon.process().isAlive(),
                 "the daemon listens");
         if (!daemon.process().isAlive()) {
-            throw new AssertionError("the daemon has ended\n"
-                    + daemon.outcome(Duration.ZERO).said());
+            throw new AssertionError(
+                    "the daemon has ended\n" + daemon.outcome(Duration.ZERO).said());
         }
     }
 

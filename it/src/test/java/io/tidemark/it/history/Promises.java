@@ -30,7 +30,8 @@ record Promises(List<Window> windows, List<Backup> backups) {
             }
             for (JsonElement element : repository.getAsJsonArray("systems")) {
                 JsonObject system = element.getAsJsonObject();
-                if (system.has("recoverableFrom") && !system.get("recoverableFrom").isJsonNull()) {
+                if (system.has("recoverableFrom")
+                        && !system.get("recoverableFrom").isJsonNull()) {
                     windows.add(new Window(time(system, "recoverableFrom"), time(system, "recoverableUntil")));
                 }
                 for (JsonElement one : system.getAsJsonArray("backups")) {
@@ -59,7 +60,8 @@ record Promises(List<Window> windows, List<Backup> backups) {
     }
 
     boolean keeps(String label) {
-        return backups.stream().anyMatch(backup -> backup.kept() && backup.label().equals(label));
+        return backups.stream()
+                .anyMatch(backup -> backup.kept() && backup.label().equals(label));
     }
 
     Set<String> backupsIn(String repository) {

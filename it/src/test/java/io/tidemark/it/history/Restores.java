@@ -111,7 +111,8 @@ final class Restores {
             // Production must come back with all of its databases, or not at all.
             words.addAll(List.of("--database", "postgres"));
         }
-        // These are refused for a reason that info does not know: a mount point cannot move, and pg_tde's WAL cannot be read.
+        // These are refused for a reason that info does not know: a mount point cannot move, and pg_tde's WAL cannot be
+        // read.
         boolean supported = !oneDatabase
                 && !(inPlace && production.hasMountedWal())
                 && !history.layout().encrypted();
@@ -143,6 +144,13 @@ final class Restores {
                 .isTrue();
         production.linkConfiguration(production.data());
         goOn(target, wal);
+    }
+
+    /** Restores over production, which is stopped. That must succeed. */
+    void replace(List<String> words, Target target) throws IOException, SQLException {
+        assertThat(replaced(words, target, production.directories()))
+                .as("the restore has succeeded")
+                .isTrue();
     }
 
     private boolean replaced(List<String> words, Target target, List<Path> directories)
@@ -235,7 +243,9 @@ final class Restores {
                                     .toList()));
             for (String database : found.databases()) {
                 if (usable == null || usable.contains(database)) {
-                    assertThat(canLogIn(server, database)).as("login to " + database).isTrue();
+                    assertThat(canLogIn(server, database))
+                            .as("login to " + database)
+                            .isTrue();
                 } else {
                     // This login may fail, but the server must go on.
                     canLogIn(server, database);

@@ -111,7 +111,11 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
         /** Numbers mean other commits on other timelines, so a user names the timeline of an abandoned commit. */
         private Target numbered(Commit named, Commit expected, String... words) {
             return isThere(named)
-                    ? new Target(List.of(words), List.of(expected), timeline(), promised(named).and(promised(expected)))
+                    ? new Target(
+                            List.of(words),
+                            List.of(expected),
+                            timeline(),
+                            promised(named).and(promised(expected)))
                     : new Target(
                             History.words(List.of(words), "--timeline", Long.toString(named.timeline())),
                             List.of(expected),
@@ -127,7 +131,8 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
         }
 
         private boolean isAllThere() {
-            return wal == Wal.ARCHIVE_AND_DIRECTORY || history.isHealthy() && ledger().lastArchived().size() == 1;
+            return wal == Wal.ARCHIVE_AND_DIRECTORY
+                    || history.isHealthy() && ledger().lastArchived().size() == 1;
         }
 
         Optional<Target> restorePoint() {
@@ -154,11 +159,12 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
         }
 
         Optional<Target> justBeforeDropOfDatabase() {
-            return newest("DROP DATABASE").map(drop -> new Target(
-                    List.of("--time", drop.time().toString(), "--exclusive"),
-                    List.of(drop.parent()),
-                    timeline(),
-                    promised(drop).and(promised(drop.parent()))));
+            return newest("DROP DATABASE")
+                    .map(drop -> new Target(
+                            List.of("--time", drop.time().toString(), "--exclusive"),
+                            List.of(drop.parent()),
+                            timeline(),
+                            promised(drop).and(promised(drop.parent()))));
         }
 
         Target backup() {

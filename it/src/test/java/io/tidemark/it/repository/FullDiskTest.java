@@ -38,7 +38,8 @@ final class FullDiskTest {
         try (Cluster cluster = Cluster.of(environment)) {
             Path disk = cluster.repository("local");
             assumeTrue(
-                    Mounts.succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", disk.toString()),
+                    Mounts.succeeds(
+                            "mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", disk.toString()),
                     "needs: mount, for which this is not root");
             try {
                 refusedThenTaken(cluster, disk);
@@ -83,7 +84,8 @@ final class FullDiskTest {
     private static void toldOfAFullWalDirectory(Cluster cluster, Product product, String segment)
             throws IOException, InterruptedException {
         Path small = cluster.newDirectory("small");
-        assertThat(Mounts.succeeds("mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", small.toString()))
+        assertThat(Mounts.succeeds(
+                        "mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", small.toString()))
                 .isTrue();
         try {
             Programs.Outcome full = product.run(

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
@@ -13,6 +15,7 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
+import io.tidemark.pipeline.wal.ProvidedWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
@@ -291,6 +294,10 @@ public final class WalFetcher {
                 .map(answer -> (Answer.InDoubt) answer)
                 .toList();
         if (doubts.isEmpty()) {
+            return new Answer.Absent();
+        }
+        if (doubts.stream().allMatch(doubt -> doubt.doubt() == Doubt.GAP)
+                && ProvidedWal.has(origin.directory(), request.file())) {
             return new Answer.Absent();
         }
         // A gap is reported first: the missing file may still arrive, so it is worth asking again.

@@ -87,7 +87,7 @@ public final class RunningServer {
     }
 
     /** The second line is the data directory's path, which may contain any byte but a line feed. */
-    private static List<String> lines(Path file) throws IOException {
+    static List<String> lines(Path file) throws IOException {
         return List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\n", -1));
     }
 

@@ -12,9 +12,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.directory.DirectoryCheck;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
-import io.tidemark.pipeline.restore.directory.KeptWal;
-import io.tidemark.pipeline.restore.directory.OldClusterWal;
-import io.tidemark.pipeline.restore.directory.RenamedCluster;
+import io.tidemark.pipeline.restore.directory.Moves;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.directory.StoppedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -23,7 +21,6 @@ import io.tidemark.pipeline.restore.files.FileRestorer;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredKeyFiles;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
@@ -75,7 +72,7 @@ final class Restoration {
     private final RestoredDirectories directories;
     private final FileRestorer restorer;
     private final FileChange.Choice plainFiles;
-    private final KeptWal staying = new KeptWal();
+    private Moves moves = new Moves();
     private final StoppedCluster stopped;
     /** Null before files are written, and for a cluster that pg_tde does not encrypt. */
     private @Nullable RestoredKeys keys;
@@ -117,7 +114,7 @@ final class Restoration {
                 backup.cluster().segmentSize(),
                 backup.redo(),
                 ReplayedTablespaces.inOwnWal(plan.request(), plan.survey()));
-        this.stopped = new StoppedCluster(plan, clock, staying);
+        this.stopped = new StoppedCluster(plan, clock);
         this.restorer = new FileRestorer(
                 chunks,
                 reading,
@@ -158,15 +155,16 @@ final class Restoration {
 
     private Mono<List<String>> carryOut() {
         progress.expect(plan.bytes(), plan.steps());
-        return step("the directories", this::renameOldCluster)
+        return step("the directories", this::makeRoom)
                 .then(Mono.defer(this::removeOtherRestore))
                 .then(step("the directories", this::markDirectories))
                 .then(Mono.defer(this::clearStoppedCluster))
                 .then(step("the directories", this::makeDirectories))
+                .then(Mono.defer(this::countReplaced))
                 .then(Mono.defer(this::restoreFiles))
                 .then(step("the recovery settings", this::writeOwnFiles))
                 .then(step("the links", directories::makeLinks))
-                .then(step("the directories", () -> directories.finish(staying, keys)))
+                .then(step("the directories", () -> directories.finish(keys)))
                 .then(step("global/pg_control", directories::publish))
                 .then(Mono.fromSupplier(() -> List.copyOf(remarks)))
                 .onErrorResume(
@@ -182,8 +180,7 @@ final class Restoration {
             Path root = plan.places().root();
             remarks.addAll(new RestoredKeyFiles(root, directories.root()).write(keys));
         }
-        Places.Spot status = plan.places().spot(KeptWal.STATUS);
-        staying.markForArchive(directories.at(status.base()), status.path(), plan.survey());
+        plan.old().wal().announce(plan, directories::at);
     }
 
     private interface Step {
@@ -199,9 +196,9 @@ final class Restoration {
                 .subscribeOn(files);
     }
 
-    private void renameOldCluster() throws IOException {
-        if (plan.request().onto() == RestoreRequest.Onto.RENAMED_CLUSTER && before == null) {
-            remarks.addAll(RenamedCluster.renameOld(plan.places().root(), clock.instant()));
+    private void makeRoom() throws IOException {
+        if (before == null) {
+            moves = plan.old().makeRoom(plan.request(), plan.places(), clock.instant(), remarks);
         }
     }
 
@@ -240,7 +237,7 @@ final class Restoration {
             before.remove();
         }
         if (plan.start() == TargetDirectory.Start.STOPPED_CLUSTER) {
-            remarks.addAll(stopped.saveWal());
+            remarks.addAll(stopped.saveWal(moves));
         }
         for (LinkedDirectory place : plan.places().outside()) {
             places.outside(plan.places().root(), place);
@@ -252,21 +249,26 @@ final class Restoration {
         if (plan.start() != TargetDirectory.Start.STOPPED_CLUSTER) {
             return Mono.empty();
         }
-        return step("global/pg_control", stopped::removeControlFile)
+        return step("global/pg_control", () -> remarks.addAll(stopped.giveUp()))
                 .then(stopped.clear(manifest(), files)
                         .onErrorMap(IOException.class, e -> RestoreFailure.writing("the directories", e)));
     }
 
     private void makeDirectories() throws IOException {
         directories.makeSubdirectories();
-        if (plan.request().onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
-            Path root = plan.places().root();
-            Path wal = plan.places()
-                    .at(RestoredPaths.WAL)
-                    .map(LinkedDirectory::directory)
-                    .orElse(RestoredPaths.WAL.under(root));
-            OldClusterWal.of(root, plan.draft(), plan.survey()).copy(wal, staying);
-        }
+        plan.old().wal().copyTo(plan, moves);
+    }
+
+    /** Finds the entries of the backup that are not written, because the old cluster's own take their place. */
+    private Mono<Void> countReplaced() {
+        return plan.old().files().isEmpty()
+                ? Mono.empty()
+                : manifest()
+                        .ofType(ManifestLine.Entry.class)
+                        .filter(entry -> plan.survey().isRestored(entry)
+                                && plan.old().files().has(entry.path()))
+                        .doOnNext(entry -> directories.replaced(entry.path()))
+                        .then();
     }
 
     /**
@@ -284,7 +286,9 @@ final class Restoration {
         return manifest()
                 .filter(line -> line instanceof StoredFile)
                 .cast(StoredFile.class)
-                .filter(file -> plan.survey().isRestored(file) && which.test(file))
+                .filter(file -> plan.survey().isRestored(file)
+                        && which.test(file)
+                        && !plan.old().files().covers(file.path()))
                 .flatMap(this::restoreFile, inFlight, inFlight)
                 .buffer(syncedTogether)
                 .transform(inTurn(this::sync, 1))

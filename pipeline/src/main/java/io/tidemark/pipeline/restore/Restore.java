@@ -186,7 +186,8 @@ public final class Restore {
                                                             source,
                                                             request,
                                                             keys.origins(),
-                                                            system -> marks(sources, system))
+                                                            system -> marks(sources, system),
+                                                            files)
                                                     .draft())
                                             .onErrorResume(Restore::mayOtherDoBetter, failed -> {
                                                 failures.add(failed);

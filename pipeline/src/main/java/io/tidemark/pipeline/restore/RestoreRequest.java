@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param onto what may already lie in the directory
  * @param databases the names of the databases that come back with their data; empty for all
  * @param follow how the timeline is found if {@code timeline} is null
+ * @param old what the user has said about the cluster that the restore replaces
  */
 public record RestoreRequest(
         Path directory,
@@ -44,7 +45,8 @@ public record RestoreRequest(
         KeyChoice keys,
         Onto onto,
         List<String> databases,
-        Follow follow) {
+        Follow follow,
+        OldCluster old) {
 
     /**
      * How the timeline is found if the user names none. The last two have the same meaning as in PostgreSQL's {@code
@@ -169,7 +171,8 @@ public record RestoreRequest(
                 keys,
                 Onto.NOTHING,
                 List.of(),
-                Follow.TARGET);
+                Follow.TARGET,
+                OldCluster.NOTHING_SAID);
     }
 
     /** Returns a request with the defaults of the command line: a copy of all databases, with all archived WAL. */
@@ -192,7 +195,7 @@ public record RestoreRequest(
     public RestoreRequest withTarget(RecoveryTarget other) {
         return new RestoreRequest(
                 directory, other, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, onto, databases, follow);
+                keys, onto, databases, follow, old);
     }
 
     /** Returns the same request, but recovery ends before a position and promotes the server there. */
@@ -212,57 +215,66 @@ public record RestoreRequest(
                 keys,
                 onto,
                 databases,
-                follow);
+                follow,
+                old);
     }
 
     public RestoreRequest withTimeline(TimelineId other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, other, atLeast, backup, system, locations, branches,
-                keys, onto, databases, follow);
+                keys, onto, databases, follow, old);
     }
 
     public RestoreRequest withBranches(List<BranchName> others) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, others,
-                keys, onto, databases, follow);
+                keys, onto, databases, follow, old);
     }
 
     public RestoreRequest withKeys(KeyChoice other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                other, onto, databases, follow);
+                other, onto, databases, follow, old);
     }
 
     public RestoreRequest withOnto(Onto other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, other, databases, follow);
+                keys, other, databases, follow, old);
     }
 
     public RestoreRequest withFollow(Follow other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, onto, databases, other);
+                keys, onto, databases, other, old);
     }
 
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */
     public boolean mayReplayOldClustersWal() {
-        return switch (onto) {
-            case NOTHING -> false;
-            case STOPPED_CLUSTER -> lineage == Lineage.SAME_CLUSTER;
-            case RENAMED_CLUSTER -> true;
-        };
+        return !old.allows(OldCluster.Consent.WITHOUT_OLD_WAL)
+                && (old.walFrom() != null
+                        || switch (onto) {
+                            case NOTHING -> false;
+                            case STOPPED_CLUSTER -> lineage == Lineage.SAME_CLUSTER;
+                            case RENAMED_CLUSTER -> true;
+                        });
+    }
+
+    public RestoreRequest withOld(OldCluster other) {
+        return new RestoreRequest(
+                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
+                keys, onto, databases, follow, other);
     }
 
     public RestoreRequest withBackup(BackupLabel other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, other, system, locations, branches,
-                keys, onto, databases, follow);
+                keys, onto, databases, follow, old);
     }
 
     public RestoreRequest withInclusion(Inclusion other) {
         return new RestoreRequest(
                 directory, target, other, action, lineage, timeline, atLeast, backup, system, locations, branches, keys,
-                onto, databases, follow);
+                onto, databases, follow, old);
     }
 }

@@ -4,7 +4,7 @@ import io.tidemark.pipeline.catalog.manifest.FileMode;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.directory.KeptWal;
+import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
@@ -23,6 +23,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,17 @@ final class RestoredDirectories {
 
     private final RestorePlan plan;
     private final RestoreMarker marker;
+    private final KeptFiles kept;
+    /** The entries of the backup in whose place the old cluster's own are. */
+    private final Set<FilePath> replaced = ConcurrentHashMap.newKeySet();
+
     private final WritingGate gate = new WritingGate();
     private final Map<Path, SafeDirectory> bases = new ConcurrentHashMap<>();
 
     RestoredDirectories(RestorePlan plan, RestoreMarker marker) {
         this.plan = plan;
         this.marker = marker;
+        this.kept = plan.old().files();
     }
 
     /** The data directory. */
@@ -82,48 +88,52 @@ final class RestoredDirectories {
     /** Makes all directories that lie within these. */
     void makeSubdirectories() throws IOException {
         for (FilePath directory : plan.survey().directories().keySet()) {
-            if (plan.places().at(directory).isEmpty()) {
+            if (plan.places().at(directory).isEmpty() && !kept.covers(directory)) {
                 Places.Spot spot = plan.places().spot(directory);
                 at(spot.base()).createDirectory(spot.path());
             }
         }
     }
 
-    /** Makes the links to tablespaces. They come after the files, so that no file can be written through a link. */
+    /** Makes the links. They come after the files, so that no file can be written through a link. */
     void makeLinks() throws IOException {
         for (LinkedDirectory place : plan.places().outside()) {
             at(plan.places().root()).createLink(place.link(), place.directory());
         }
+        for (Map.Entry<FilePath, Path> link : kept.links().entrySet()) {
+            root().createLink(link.getKey(), link.getValue());
+        }
+    }
+
+    void replaced(FilePath entry) {
+        replaced.add(entry);
     }
 
     /**
      * Sets the final mode of every directory and makes it durable. Fails if a directory has other entries than those that the
      * restore has put there.
      *
-     * @param staying WAL of the old cluster that stays in {@code pg_wal}
      * @param keys null for a cluster that pg_tde does not encrypt
      */
-    void finish(KeptWal staying, @Nullable RestoredKeys keys) throws IOException {
+    void finish(@Nullable RestoredKeys keys) throws IOException {
         for (Map.Entry<FilePath, ManifestLine.StoredDirectory> entry :
                 plan.survey().directories().descendingMap().entrySet()) {
-            if (plan.places().at(entry.getKey()).isPresent()) {
+            if (plan.places().at(entry.getKey()).isPresent() || kept.covers(entry.getKey())) {
                 continue;
             }
             Places.Spot spot = plan.places().spot(entry.getKey());
             Path directory = spot.path().under(spot.base());
             int made = keys == null ? 0 : RestoredKeyFiles.entriesIn(entry.getKey(), keys);
-            int left = staying.entriesIn(entry.getKey());
-            requireOnlyOurs(directory, plan.survey().entriesIn(entry.getKey()) + made + left);
+            requireOnlyOurs(directory, entry.getKey(), plan.survey().entriesIn(entry.getKey()) + made);
             at(spot.base()).finishDirectory(directory, entry.getValue().mode());
         }
         for (LinkedDirectory place : plan.places().outside()) {
-            int left = staying.entriesIn(place.link());
-            requireOnlyOurs(place.directory(), plan.survey().entriesIn(place.link()) + 1 + left);
+            requireOnlyOurs(place.directory(), place.link(), plan.survey().entriesIn(place.link()) + 1);
             at(place.directory()).finishDirectory(place.directory(), place.mode());
         }
         Path root = plan.places().root();
         int rings = keys == null ? 0 : RestoredKeyFiles.entriesAtTop(keys);
-        requireOnlyOurs(root, plan.survey().entriesAtTop() + OwnFiles.entriesAtTop(plan) + rings + 1);
+        requireOnlyOurs(root, null, plan.survey().entriesAtTop() + OwnFiles.entriesAtTop(plan) + rings + 1);
         at(root).finishDirectory(root, rootMode());
     }
 
@@ -141,13 +151,23 @@ final class RestoredDirectories {
     /**
      * Fails if somebody else has put a file into the directory: the file is not removed, and must not become part of the
      * cluster.
+     *
+     * @param path that of the directory in the cluster; null for the data directory itself
+     * @param written how many entries the backup and the restore have for it. What is kept of the old cluster does not count
      */
-    private static void requireOnlyOurs(Path directory, int planned) throws IOException {
+    private void requireOnlyOurs(Path directory, @Nullable FilePath path, int written) throws IOException {
+        long planned = written
+                - replaced.stream()
+                        .filter(one -> path == null ? one.isAtTop() : one.isDirectlyBelow(path))
+                        .count();
         int found = 0;
         try (DirectoryStream<Path> entries =
                 Files.newDirectoryStream(directory, entry -> !RenamedCluster.isIgnored(entry))) {
-            for (Path ignored : entries) {
-                found++;
+            for (Path entry : entries) {
+                if (kept.isEmpty()
+                        || !kept.has(path == null ? FilePath.nameOf(entry) : path.child(FilePath.nameOf(entry)))) {
+                    found++;
+                }
             }
         }
         if (found != planned) {

@@ -132,7 +132,7 @@ final class DeltaTest {
         Files.writeString(target.resolve("base/5/4"), "dropped since");
         Files.createDirectories(target.resolve("base/6/deeper"));
         Files.writeString(target.resolve("base/6/deeper/1"), "a database made since");
-        Files.createSymbolicLink(target.resolve("pg_wal/away"), scratch);
+        Files.writeString(target.resolve("pg_wal/xlogtemp.77"), "half a segment");
         Files.writeString(target.resolve("postmaster.pid"), "999999999\n");
         Files.createDirectory(target.resolve("PG_VERSION"));
 

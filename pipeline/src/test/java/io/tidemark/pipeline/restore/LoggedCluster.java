@@ -53,6 +53,7 @@ final class LoggedCluster implements AutoCloseable {
         Lsn stop = wal.record(0, 0x20, new byte[50]);
         TestBackup.ofDirectory(Backups.of(
                         CLUSTER, Backups.header(label, 1, redo.toString(), stop.toString(), ended.toString())))
+                .directory("pg_wal/archive_status")
                 .store(repository);
     }
 

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.restore.tde.KeyChoice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.zip.CRC32C;
 
 /** Makes the files of an existing cluster that a restore looks at. */
@@ -14,6 +16,11 @@ public final class PresentCluster {
     static final int SHUT_DOWN = 1;
     public static final int CONNECTIONS = 300;
     private static final int PAGE = 8192;
+    private static final int RECORD_BYTES = 24;
+    private static final int FIRST_RECORD = 40;
+    private static final int SECOND_RECORD = FIRST_RECORD + RECORD_BYTES;
+    private static final int NOOP = 0x20;
+    private static final int SWITCH = 0x40;
 
     private PresentCluster() {}
 
@@ -35,7 +42,7 @@ public final class PresentCluster {
         Files.write(data.resolve("global/pg_control"), file.array());
     }
 
-    /** Writes a segment that a server has begun to fill. */
+    /** Writes a segment with one record. If the segment before it is there, that one is ended first, as the server would. */
     public static void segment(Path data, int timeline, long number) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(PAGE).order(ByteOrder.LITTLE_ENDIAN);
         page.putShort(0, (short) 0xD116)
@@ -43,8 +50,39 @@ public final class PresentCluster {
                 .putInt(4, timeline)
                 .putLong(8, number << 24);
         page.putLong(24, Backups.SYSTEM.value()).putInt(32, 16 << 20).putInt(36, PAGE);
+        record(page, FIRST_RECORD, NOOP, (number - 1 << 24) + SECOND_RECORD);
+        Path before = wal(data, timeline, number - 1);
+        if (Files.exists(before)) {
+            ByteBuffer ended = ByteBuffer.wrap(Files.readAllBytes(before)).order(ByteOrder.LITTLE_ENDIAN);
+            record(ended, SECOND_RECORD, SWITCH, (number - 1 << 24) + FIRST_RECORD);
+            Files.write(before, ended.array());
+        }
         ByteBuffer whole = ByteBuffer.allocate(16 << 20).put(page.array());
         Files.write(wal(data, timeline, number), whole.array());
+    }
+
+    /** Writes a record of the resource manager XLOG that has nothing but its header. */
+    private static void record(ByteBuffer page, int at, int info, long previous) {
+        page.putInt(at, RECORD_BYTES).putLong(at + 8, previous).put(at + 16, (byte) info);
+        CRC32C crc = new CRC32C();
+        crc.update(page.slice(at, RECORD_BYTES - Integer.BYTES));
+        page.putInt(at + RECORD_BYTES - Integer.BYTES, (int) crc.getValue());
+    }
+
+    /** Returns the request to restore everything into this directory, for a server that takes the origin's place. */
+    public static RestoreRequest sameCluster(Path data, Map<Path, Path> locations) {
+        return new RestoreRequest(
+                data,
+                new RecoveryTarget.Latest(),
+                RestoreRequest.Inclusion.INCLUSIVE,
+                RestoreRequest.Action.PROMOTE,
+                RestoreRequest.Lineage.SAME_CLUSTER,
+                null,
+                null,
+                null,
+                null,
+                locations,
+                KeyChoice.ORIGINS);
     }
 
     public static Path wal(Path data, int timeline, long number) {

@@ -121,7 +121,11 @@ public final class TestRepository {
 
     /** Stores a history file that was archived at another time than {@link #ARCHIVED}. */
     TestRepository history(int timeline, Instant archived, String text) {
-        put(ObjectNames.history(system, Wal.timeline(timeline)), text.getBytes(StandardCharsets.UTF_8), facts -> facts, archived);
+        put(
+                ObjectNames.history(system, Wal.timeline(timeline)),
+                text.getBytes(StandardCharsets.UTF_8),
+                facts -> facts,
+                archived);
         return this;
     }
 
@@ -129,7 +133,11 @@ public final class TestRepository {
     TestRepository rivalHistory(int timeline, Instant archived, String text) {
         byte[] file = text.getBytes(StandardCharsets.UTF_8);
         String name = Wal.timeline(timeline) + ".history";
-        put(ObjectNames.rival(system, Wal.timeline(timeline), name, "0123456789abcdef"), file, facts -> facts, archived);
+        put(
+                ObjectNames.rival(system, Wal.timeline(timeline), name, "0123456789abcdef"),
+                file,
+                facts -> facts,
+                archived);
         return this;
     }
 

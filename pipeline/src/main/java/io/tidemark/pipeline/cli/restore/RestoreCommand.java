@@ -114,6 +114,9 @@ public final class RestoreCommand implements Verb {
         return operation.opened(
                 request,
                 restore -> restore.plan()
+                        .delayUntil(plan -> before == null
+                                ? Mono.empty()
+                                : plan.requireNoLaterDrop().subscribeOn(bench.files()))
                         .flatMap(plan -> dryRun
                                 ? Mono.<Void>fromRunnable(() -> show(bench, plan, before))
                                 : confirmed(bench, plan, before).then(carryOut(bench, restore, plan, before))));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code restore}. {@link #request} turns them into a request, and refuses options that do not fit together. */
@@ -137,6 +138,9 @@ final class RestoreOptions {
             description = "The directory may hold a stopped copy of the same cluster: only what differs is written.")
     boolean delta;
 
+    @Mixin
+    OldClusterOptions oldCluster = new OldClusterOptions();
+
     @Option(
             names = "--branch",
             paramLabel = "FILE.DIGEST",
@@ -194,7 +198,8 @@ final class RestoreOptions {
                         plainWal ? KeyChoice.Wal.PLAIN : KeyChoice.Wal.AS_ON_ORIGIN),
                 onto(),
                 databases,
-                follow());
+                follow(),
+                oldCluster.said(workingDirectory, onto(), databases));
     }
 
     /**
@@ -323,7 +328,7 @@ final class RestoreOptions {
         return locations;
     }
 
-    private static Path path(String option, Path workingDirectory, String text) {
+    static Path path(String option, Path workingDirectory, String text) {
         try {
             return workingDirectory.resolve(text).normalize();
         } catch (InvalidPathException e) {

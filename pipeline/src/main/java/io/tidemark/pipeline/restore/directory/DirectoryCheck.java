@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.directory;
 
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.plan.PlacesPlanner;
@@ -9,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ public record DirectoryCheck(
             case NOTHING -> TargetDirectory.startIn(root, ours, before);
             case STOPPED_CLUSTER ->
                 TargetDirectory.startOverStopped(
-                        root, ours, before, backup.cluster().systemIdentifier());
+                        root, ours, before, backup.cluster().systemIdentifier(), request.old());
             case RENAMED_CLUSTER ->
                 TargetDirectory.startInPlace(
                         root, ours, before, backup.cluster().systemIdentifier());
@@ -46,14 +49,59 @@ public record DirectoryCheck(
                 requireOnlyThisCluster(place);
             } else if (request.onto() == RestoreRequest.Onto.STOPPED_CLUSTER && isUsedBy(root, place)) {
                 requireNamed(place);
+            } else if (hasSurvived(root, place)) {
+                requireOnlyThisCluster(place);
             } else {
                 TargetDirectory.startIn(place.directory(), ours, before);
             }
         } catch (RefusedForSafety e) {
             throw new RefusedForSafety(
-                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(),
-                    "say where it shall go: --tablespace-map " + place.origin() + "=DIR",
-                    e);
+                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(), hint(place), e);
+        }
+    }
+
+    private String hint(LinkedDirectory place) {
+        if (place.isWal()) {
+            return "say where it shall go: --tablespace-map pg_wal=DIR. If these files are the cluster's own WAL, --in-place keeps them"
+                    + " there and replays their last commits";
+        }
+        return "say where it shall go: --tablespace-map " + place.origin() + "=DIR"
+                + (request.onto() == RestoreRequest.Onto.NOTHING
+                        ? ""
+                        : "; DIR may be this directory if its files are the old cluster's");
+    }
+
+    /**
+     * Returns whether the data directory is lost, and this disk still has the old cluster's files. A tablespace does not tell whose
+     * it is, so the user must have named it.
+     */
+    boolean hasSurvived(Path root, LinkedDirectory place) {
+        return request.onto() != RestoreRequest.Onto.NOTHING
+                && !RenamedCluster.isClusterIn(root)
+                && !WalSource.isUnfinishedDelta(root)
+                && !isUsedByOld(root, place)
+                && Files.isDirectory(place.directory())
+                && TargetDirectory.firstEntry(place.directory()).isPresent()
+                && RestoreMarker.in(place.directory()).isEmpty()
+                && (place.isWal() || place.origin().equals(request.locations().get(place.origin())));
+    }
+
+    /**
+     * Fails if production would come back without the data of some databases, unless the user insists.
+     *
+     * @param leftOut the names of these databases
+     */
+    public void requireNotProduction(Path root, Collection<String> leftOut) throws IOException {
+        if (leftOut.isEmpty() || request.old().allows(OldCluster.Consent.EMPTY_OTHER_DATABASES)) {
+            return;
+        }
+        if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
+                || (RenamedCluster.isClusterIn(root) && !WalSource.isCopy(root))) {
+            throw new RefusedForSafety(
+                    "--database would leave production without the data of its other databases: "
+                            + String.join(", ", new TreeSet<>(leftOut)),
+                    "to get one database back, restore a copy with --to NEW-DIR --database NAME, and take it from there with pg_dump. "
+                            + OldCluster.Consent.EMPTY_OTHER_DATABASES + " gives the others up");
         }
     }
 
@@ -85,11 +133,13 @@ public record DirectoryCheck(
 
     /**
      * Requires that the user has named this directory. If the data directory is a copy, its links lead to the tablespaces of
-     * the original, which a running server may use.
+     * the original, which a running server may use. The cluster that takes the origin's place needs its WAL in any case.
      */
     private void requireNamed(LinkedDirectory place) {
         boolean named = request.locations().containsKey(place.origin())
-                || place.isWal() && request.locations().containsKey(PlacesPlanner.WAL);
+                || place.isWal()
+                        && (request.locations().containsKey(PlacesPlanner.WAL)
+                                || request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER);
         if (!named) {
             throw new RefusedForSafety(
                     "files of a cluster are there, which another server may use; if none does, say so: --tablespace-map "
@@ -99,15 +149,31 @@ public record DirectoryCheck(
     }
 
     private void requireOnlyThisCluster(LinkedDirectory place) {
+        if (place.isWal()) {
+            requireOwnWal(place.directory());
+            return;
+        }
         try (DirectoryStream<Path> entries =
                 Files.newDirectoryStream(place.directory(), entry -> !RenamedCluster.isIgnored(entry))) {
             for (Path entry : entries) {
-                if (!place.isWal()
-                        && !entry.getFileName()
-                                .toString()
-                                .equals(backup.cluster().tablespaceDirectory())) {
+                if (!entry.getFileName().toString().equals(backup.cluster().tablespaceDirectory())) {
                     throw new RefusedForSafety("'" + entry.getFileName() + "' is there, which is not of this cluster");
                 }
+            }
+        } catch (IOException e) {
+            throw new RefusedForSafety("cannot look into it: " + e.getMessage(), e);
+        }
+    }
+
+    private void requireOwnWal(Path directory) {
+        try {
+            WalListing listing = WalListing.of(new WalSource(directory, null, WalSource.Age.PRESENT), backup);
+            if (listing.isOfOtherSystem()) {
+                throw new RefusedForSafety("the WAL there is that of another cluster");
+            }
+            if (KeptWal.changesIn(directory).isEmpty()
+                    && !Files.isDirectory(directory.resolve(KeptWal.STATUS.name()))) {
+                throw new RefusedForSafety("it is not empty, and has no WAL");
             }
         } catch (IOException e) {
             throw new RefusedForSafety("cannot look into it: " + e.getMessage(), e);

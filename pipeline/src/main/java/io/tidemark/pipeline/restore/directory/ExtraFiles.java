@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.directory;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -25,15 +26,14 @@ import java.util.Set;
  */
 final class ExtraFiles {
     private final Set<FilePath> directories;
-    private final Set<FilePath> kept;
+    private final Places places;
+    private final KeptFiles kept;
     private long[] files = new long[1024];
     private int count;
 
-    /**
-     * @param directories the directories of the backup
-     * @param kept files that stay although the backup does not have them, such as the markers of this restore
-     */
-    ExtraFiles(Set<FilePath> directories, Set<FilePath> kept) {
+    /** @param directories the directories of the backup */
+    ExtraFiles(Places places, Set<FilePath> directories, KeptFiles kept) {
+        this.places = places;
         this.directories = directories;
         this.kept = kept;
     }
@@ -58,12 +58,11 @@ final class ExtraFiles {
     /** Removes everything else. Called once, after all files of the backup were added. */
     // secure() returns the stream that it was given, or closes it
     @SuppressWarnings("StreamResourceLeak")
-    void clear(Places places) throws IOException {
+    void clear() throws IOException {
         Arrays.sort(files, 0, count);
         try (SecureDirectoryStream<Path> root = SafeDirectory.secure(Files.newDirectoryStream(places.root()))) {
             for (Path entry : root) {
-                FilePath path = FilePath.nameOf(entry);
-                clear(root, entry.getFileName(), path);
+                clear(root, entry.getFileName(), FilePath.nameOf(entry));
             }
         }
         for (LinkedDirectory place : places.outside()) {
@@ -87,11 +86,16 @@ final class ExtraFiles {
     }
 
     private void clear(SecureDirectoryStream<Path> parent, Path name, FilePath path) throws IOException {
-        if (RenamedCluster.isIgnored(name)) {
+        if (RenamedCluster.isIgnored(name) || kept.has(path) || isMarker(path)) {
             return;
         }
         BasicFileAttributes found = attributes(parent, name);
-        if (found.isDirectory()) {
+        if (places.at(path).isPresent()) {
+            // A link stays until it is replaced, so that the next run finds the disk if this one is interrupted.
+            if (!found.isSymbolicLink()) {
+                removeAll(parent, name);
+            }
+        } else if (found.isDirectory()) {
             boolean stays = directories.contains(path);
             try (SecureDirectoryStream<Path> inside = parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
                 clearInside(inside, path);
@@ -104,8 +108,26 @@ final class ExtraFiles {
         }
     }
 
+    private static void removeAll(SecureDirectoryStream<Path> parent, Path name) throws IOException {
+        if (!attributes(parent, name).isDirectory()) {
+            parent.deleteFile(name);
+            return;
+        }
+        try (SecureDirectoryStream<Path> inside = parent.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : inside) {
+                removeAll(inside, entry.getFileName());
+            }
+        }
+        parent.deleteDirectory(name);
+    }
+
+    private boolean isMarker(FilePath path) {
+        return path.name().equals(RestoreMarker.NAME)
+                && (path.isAtTop() || places.at(RestoredPaths.directoryOf(path)).isPresent());
+    }
+
     private boolean stays(FilePath file) {
-        return kept.contains(file) || Arrays.binarySearch(files, 0, count, digest(file)) >= 0;
+        return Arrays.binarySearch(files, 0, count, digest(file)) >= 0;
     }
 
     private static BasicFileAttributes attributes(DirectoryStream<Path> parent, Path name) throws IOException {

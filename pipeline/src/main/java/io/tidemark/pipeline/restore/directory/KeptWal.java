@@ -1,52 +1,141 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.postgres.StandbySettings;
+import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.wal.ProvidedWal;
+import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
-import java.util.Collection;
-import java.util.TreeSet;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
- * WAL of the old cluster that stays in {@code pg_wal}, where recovery finds it. An early step of the restore fills this list,
- * and later steps read it.
+ * The WAL of the old cluster that the restored {@code pg_wal} gets, because the repository does not have it. Recovery replays it
+ * there, and the server archives it afterwards. Blocks: for the scheduler of files.
+ *
+ * @param files where each file is when the plan is made
+ * @param ready the files that are complete, so that PostgreSQL can archive them
+ * @param needed the settings that their replay needs, such as {@code max_connections}
+ * @param all everything that the survey has found
  */
-public final class KeptWal {
-    public static final FilePath STATUS = FilePath.of("pg_wal/archive_status");
+public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, StandbySettings needed, UnarchivedWal all) {
+    static final FilePath STATUS = FilePath.of("pg_wal/archive_status");
+    private static final FilePath LIST = FilePath.of(ProvidedWal.FILE);
 
-    private final TreeSet<WalSegmentName> segments = new TreeSet<>();
-    private final TreeSet<WalSegmentName> whole = new TreeSet<>();
-
-    /** @param last the last segment of each timeline, which the server may not have filled */
-    void add(Collection<WalSegmentName> staying, Collection<WalSegmentName> last) {
-        segments.addAll(staying);
-        whole.addAll(staying);
-        whole.removeAll(last);
+    /** Returns the paths in the restored directory that these files and their marks have. */
+    Set<FilePath> paths(ManifestSurvey survey) {
+        Set<FilePath> paths = new HashSet<>();
+        files.keySet().forEach(name -> paths.add(RestoredPaths.WAL.child(name.toString())));
+        if (survey.directories().containsKey(STATUS)) {
+            ready.forEach(name -> paths.add(STATUS.child(name + ".ready")));
+        }
+        if (!ready.isEmpty()) {
+            paths.add(LIST);
+        }
+        return paths;
     }
 
-    TreeSet<WalSegmentName> segments() {
-        return segments;
+    /** Returns the files that only the old cluster has, and that the restored {@code pg_wal} does not get. */
+    List<Path> leftOut() {
+        Set<Path> placed = new HashSet<>(files.values());
+        return all.onlyHere().stream().filter(file -> !placed.contains(file)).toList();
+    }
+
+    /** Returns when each WAL file in a directory was last changed. */
+    static Map<Path, FileTime> changesIn(Path directory) throws IOException {
+        Map<Path, FileTime> changes = new HashMap<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                if (WalFileName.parse(entry.getFileName().toString()).isPresent() && Files.exists(entry)) {
+                    changes.put(entry, Files.getLastModifiedTime(entry));
+                }
+            }
+        }
+        return changes;
+    }
+
+    /** Fails if a server has written WAL since the plan was made: the plan does not know those commits. */
+    void requireUnchanged() throws IOException {
+        Map<Path, FileTime> now = new HashMap<>();
+        for (Path directory :
+                all.seen().keySet().stream().map(Path::getParent).distinct().toList()) {
+            now.putAll(changesIn(directory));
+        }
+        if (!now.equals(all.seen())) {
+            throw new RefusedForSafety(
+                    "the WAL of the old cluster has changed since the plan was made",
+                    "make sure that its server is stopped, and run the restore again; nothing was changed");
+        }
     }
 
     /**
-     * Marks the complete segments as ready, so that PostgreSQL archives them after the recovery and does not remove them
-     * before.
+     * Copies the files that are not in the restored {@code pg_wal} yet. They are not linked, because PostgreSQL writes over
+     * segments that it has replayed.
      */
-    public void markForArchive(SafeDirectory wal, FilePath status, ManifestSurvey survey) throws IOException {
-        if (survey.directories().containsKey(STATUS)) {
-            for (WalSegmentName segment : whole) {
-                wal.write(status.child(segment + ".ready"), new byte[0]);
+    public void copyTo(RestorePlan plan, Moves moves) throws IOException {
+        Path wal = plan.places().wal();
+        if (plan.start() == TargetDirectory.Start.INTERRUPTED) {
+            // The interrupted run may have had another target, and copied other files.
+            removeWal(wal);
+            removeWal(wal.resolve(STATUS.name()));
+            Files.deleteIfExists(LIST.under(plan.places().root()));
+        }
+        for (Map.Entry<WalFileName, Path> file : files.entrySet()) {
+            Path from = moves.now(file.getValue());
+            Path to = wal.resolve(file.getKey().toString());
+            if (!from.equals(to)) {
+                WalFiles.copy(from, to);
+            }
+        }
+        if (!files.isEmpty()) {
+            SafeDirectory.sync(wal);
+        }
+    }
+
+    private static void removeWal(Path directory) throws IOException {
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> entries =
+                    Files.newDirectoryStream(directory, "{[0-9A-F][0-9A-F][0-9A-F]*,xlogtemp.*}")) {
+                for (Path entry : entries) {
+                    Files.delete(entry);
+                }
             }
         }
     }
 
-    /** Returns how many files of this kind a directory has besides those of the backup. */
-    public int entriesIn(FilePath directory) {
-        if (directory.equals(RestoredPaths.WAL)) {
-            return segments.size();
+    /**
+     * Tells PostgreSQL to archive the complete files, and archive-get that they are here.
+     *
+     * @param at returns the writer for a directory of the restore
+     */
+    public void announce(RestorePlan plan, Function<Path, SafeDirectory> at) throws IOException {
+        if (plan.survey().directories().containsKey(STATUS)) {
+            Places.Spot status = plan.places().spot(STATUS);
+            for (WalFileName name : ready) {
+                at.apply(status.base()).replace(status.path().child(name + ".ready"), new byte[0]);
+            }
         }
-        return directory.equals(STATUS) ? whole.size() : 0;
+        if (!ready.isEmpty()) {
+            at.apply(plan.places().root()).replace(LIST, ProvidedWal.content(ready));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return UnarchivedWal.describe(files.keySet());
     }
 }

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.restore.directory;
 
+import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -17,8 +19,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -42,8 +45,16 @@ public final class RenamedCluster {
      * Returns whether a restore ignores this entry of a directory: it holds the files of an older cluster, or mkfs has made it.
      */
     public static boolean isIgnored(Path entry) {
-        String name = entry.getFileName().toString();
-        return MOVED.matcher(name).matches() || name.equals("lost+found");
+        return isSetAside(entry) || entry.endsWith("lost+found");
+    }
+
+    /** Returns whether this is a directory {@code old-TIME}. */
+    static boolean isSetAside(Path entry) {
+        return MOVED.matcher(String.valueOf(entry.getFileName())).matches();
+    }
+
+    static String stamp(Instant time) {
+        return STAMP.format(time);
     }
 
     /** Returns whether a cluster lies in the directory, complete or damaged. An unfinished restore does not count. */
@@ -58,10 +69,22 @@ public final class RenamedCluster {
      * Returns the directory if a cluster lies there, and then the clusters that earlier restores have renamed, newest first.
      */
     public static List<Path> clustersAt(Path root) throws IOException {
+        List<Path> all = new ArrayList<>(renamedFrom(root));
+        if (isClusterIn(root)) {
+            all.add(0, root);
+        }
+        return all;
+    }
+
+    /** Returns the clusters that earlier restores have renamed, newest first. */
+    static List<Path> renamedFrom(Path root) throws IOException {
+        Path parent = root.toAbsolutePath().getParent();
+        if (parent == null || !Files.isReadable(parent)) {
+            return List.of();
+        }
         List<Path> all = new ArrayList<>();
         String prefix = root.getFileName() + ".";
-        try (DirectoryStream<Path> siblings =
-                Files.newDirectoryStream(root.toAbsolutePath().getParent())) {
+        try (DirectoryStream<Path> siblings = Files.newDirectoryStream(parent)) {
             for (Path sibling : siblings) {
                 String name = sibling.getFileName().toString();
                 if (name.startsWith(prefix)
@@ -71,9 +94,6 @@ public final class RenamedCluster {
             }
         }
         all.sort(Comparator.comparing(Path::toString).reversed());
-        if (isClusterIn(root)) {
-            all.add(0, root);
-        }
         return all;
     }
 
@@ -100,14 +120,22 @@ public final class RenamedCluster {
         }
     }
 
-    /** Returns the directory that a link of the cluster leads to. Empty if it is not a link. */
-    public static Optional<Path> target(Path cluster, String link) {
-        Path found = cluster.resolve(link);
-        try {
-            return Files.isSymbolicLink(found) ? Optional.of(found.toRealPath()) : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
+    /** Returns the directories that the {@code pg_wal} and the tablespaces of a cluster link to, by their links. */
+    static Map<FilePath, Path> linkedFrom(Path cluster) throws IOException {
+        List<FilePath> links = new ArrayList<>(List.of(RestoredPaths.WAL));
+        if (Files.isDirectory(RestoredPaths.TABLESPACES.under(cluster))) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(RestoredPaths.TABLESPACES.under(cluster))) {
+                entries.forEach(entry -> links.add(RestoredPaths.TABLESPACES.child(FilePath.nameOf(entry))));
+            }
         }
+        Map<FilePath, Path> linked = new TreeMap<>();
+        for (FilePath link : links) {
+            Path path = link.under(cluster);
+            if (Files.isSymbolicLink(path) && Files.isDirectory(path)) {
+                linked.put(link, path.toRealPath());
+            }
+        }
+        return linked;
     }
 
     /**
@@ -115,9 +143,8 @@ public final class RenamedCluster {
      *
      * @return what the user should know
      */
-    public static List<String> renameOld(Path root, Instant now) throws IOException {
+    static List<String> renameOld(Path root, Instant now, Moves moves) throws IOException {
         if (isClusterIn(root)) {
-            TargetDirectory.requireNoServer(root);
             Path renamed = root.resolveSibling(root.getFileName() + "." + OLD + STAMP.format(now));
             if (Files.exists(renamed, LinkOption.NOFOLLOW_LINKS)) {
                 throw new RefusedForSafety("'" + renamed + "' is there already", "run the restore again");
@@ -132,13 +159,22 @@ public final class RenamedCluster {
                         e);
             }
             syncName(root);
+            moves.add(root, renamed);
         }
         List<Path> all = clustersAt(root);
         if (all.isEmpty()) {
             return List.of();
         }
         Path old = all.get(0);
-        moveOutside(old);
+        String name = old.getFileName().toString();
+        for (Map.Entry<FilePath, Path> link : linkedFrom(old).entrySet()) {
+            Path place = link.getValue();
+            if (!isIgnored(place) && !place.startsWith(old)) {
+                Path moved = place.resolve(name.substring(name.lastIndexOf(OLD)));
+                moveInto(place, moved, moves);
+                relink(link.getKey().under(old), moved);
+            }
+        }
         return List.of("the cluster that was there is in '" + old
                 + "', whole, and no server needs it any more: remove it when you are sure that nobody misses anything");
     }
@@ -150,30 +186,25 @@ public final class RenamedCluster {
         }
     }
 
-    private static void moveOutside(Path old) throws IOException {
-        moveOutside(old, old.resolve("pg_wal"));
-        Path links = old.resolve("pg_tblspc");
-        if (Files.isDirectory(links)) {
-            List<Path> tablespaces = new ArrayList<>();
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(links)) {
-                entries.forEach(tablespaces::add);
-            }
-            for (Path tablespace : tablespaces) {
-                moveOutside(old, tablespace);
+    /**
+     * Moves the files in each directory into a subdirectory {@code old-TIME}.
+     *
+     * @return what the user should know
+     */
+    static List<String> setAside(List<Path> directories, Instant now, Moves moves) throws IOException {
+        List<String> remarks = new ArrayList<>();
+        for (Path directory : directories) {
+            if (TargetDirectory.firstEntry(directory).isPresent()) {
+                Path moved = directory.resolve(OLD + stamp(now));
+                moveInto(directory, moved, moves);
+                remarks.add("files of the old cluster are in '" + moved
+                        + "': remove them when you are sure that nobody misses anything");
             }
         }
+        return remarks;
     }
 
-    private static void moveOutside(Path old, Path link) throws IOException {
-        if (!Files.isSymbolicLink(link) || !Files.isDirectory(link)) {
-            return;
-        }
-        Path place = link.toRealPath();
-        if (isIgnored(place)) {
-            return;
-        }
-        String name = old.getFileName().toString();
-        Path moved = place.resolve(name.substring(name.lastIndexOf(OLD)));
+    private static void moveInto(Path place, Path moved, Moves moves) throws IOException {
         if (!Files.isDirectory(moved)) {
             Files.createDirectory(moved);
             Files.setPosixFilePermissions(moved, Files.getPosixFilePermissions(place));
@@ -185,10 +216,14 @@ public final class RenamedCluster {
         for (Path entry : entries) {
             if (!isIgnored(entry)) {
                 Files.move(entry, moved.resolve(entry.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                moves.add(entry, moved.resolve(entry.getFileName()));
             }
         }
         SafeDirectory.sync(moved);
         SafeDirectory.sync(place);
+    }
+
+    private static void relink(Path link, Path moved) throws IOException {
         Path other = link.resolveSibling(link.getFileName() + ".moved");
         Files.deleteIfExists(other);
         Files.createSymbolicLink(other, moved);

@@ -2,8 +2,11 @@ package io.tidemark.pipeline.restore.directory;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -12,7 +15,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +78,7 @@ public final class TargetDirectory {
         if (!Files.isDirectory(directory)) {
             throw new RefusedForSafety("'" + directory + "' is no directory");
         }
-        requireNoServer(directory);
+        requireNoServer(directory, OldCluster.NOTHING_SAID);
         Optional<String> entry = firstEntry(directory);
         if (entry.isEmpty()) {
             requireOwner(directory, directory);
@@ -113,11 +115,15 @@ public final class TargetDirectory {
      * @param system the system identifier of the backup
      */
     static Start startOverStopped(
-            Path directory, RestoreMarker ours, @Nullable RestoreMarker before, SystemIdentifier system) {
+            Path directory,
+            RestoreMarker ours,
+            @Nullable RestoreMarker before,
+            SystemIdentifier system,
+            OldCluster old) {
         if (!Files.isDirectory(directory) || firstEntry(directory).isEmpty()) {
             return startIn(directory, ours, before);
         }
-        requireNoServer(directory);
+        requireNoServer(directory, old);
         requireOwner(directory, directory);
         if (Files.exists(directory.resolve(PgControl.PATH), LinkOption.NOFOLLOW_LINKS)) {
             requireSystem(directory, system);
@@ -185,38 +191,25 @@ public final class TargetDirectory {
         }
     }
 
-    /**
-     * Fails if a server runs in the directory, that is, if the process in its pid file exists. A pid file of a process that has
-     * ended does not count.
-     */
-    static void requireNoServer(Path directory) {
-        server(directory).ifPresent(server -> {
-            throw new RefusedForSafety(
-                    server, "stop it first (as root: systemctl stop postgresql), or restore into another directory");
-        });
-    }
-
-    /** Returns a text that says which server runs in the directory. Empty if none does. */
-    public static Optional<String> server(Path directory) {
-        Path file = directory.resolve("postmaster.pid");
-        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.empty();
-        }
-        Optional<Long> pid = pid(file);
-        return pid.isEmpty() || ProcessHandle.of(pid.get()).isPresent()
-                ? Optional.of("a PostgreSQL server runs in '" + directory + "'"
-                        + pid.map(number -> " (process " + number + ")").orElse(""))
-                : Optional.empty();
-    }
-
-    private static Optional<Long> pid(Path file) {
+    /** Fails if a server runs in the directory, or may run there without being visible from here. */
+    static void requireNoServer(Path directory, OldCluster old) {
+        ServerSigns signs;
         try {
-            List<String> lines = Files.readAllLines(file, java.nio.charset.StandardCharsets.ISO_8859_1);
-            return lines.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(Long.parseLong(lines.get(0).strip()));
-        } catch (IOException | NumberFormatException e) {
-            return Optional.empty();
+            signs = ServerSigns.in(directory);
+        } catch (IOException e) {
+            throw new RefusedForSafety(
+                    "cannot see whether a server runs in '" + directory + "': " + SystemWords.of(e), e);
+        }
+        if (signs.verdict() == ServerSigns.Verdict.RUNS) {
+            throw new RefusedForSafety(
+                    signs.why(),
+                    "stop it first (as root: systemctl stop postgresql), or restore into another directory");
+        }
+        if (signs.verdict() == ServerSigns.Verdict.MAY_RUN && !old.allows(OldCluster.Consent.ASSUME_STOPPED)) {
+            throw new RefusedForSafety(
+                    signs.why(),
+                    "stop it, or restore into another directory. If you are sure that it has crashed, add "
+                            + OldCluster.Consent.ASSUME_STOPPED + " to --in-place or --delta");
         }
     }
 
@@ -245,7 +238,7 @@ public final class TargetDirectory {
         }
     }
 
-    private static Optional<String> firstEntry(Path directory) {
+    static Optional<String> firstEntry(Path directory) {
         try (DirectoryStream<Path> entries =
                 Files.newDirectoryStream(directory, entry -> !RenamedCluster.isIgnored(entry))) {
             Iterator<Path> entry = entries.iterator();

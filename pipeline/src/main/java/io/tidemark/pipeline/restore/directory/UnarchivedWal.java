@@ -1,161 +1,146 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.crypto.postgres.Lsn;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.postgres.PgControl;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.files.SafeDirectory;
-import io.tidemark.pipeline.restore.history.Inventory;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import io.tidemark.pipeline.restore.history.TimelinePath;
+import io.tidemark.pipeline.restore.history.Timelines;
+import io.tidemark.pipeline.restore.history.WalReach;
+import io.tidemark.pipeline.stage.FileSource;
+import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Scheduler;
 
 /**
- * The WAL in the {@code pg_wal} of a stopped cluster that the repository does not have. It may hold the last commits. Blocks:
- * for the scheduler of files.
- *
- * @param directory the directory with this WAL, with all links resolved
- * @param segments the segments in their order
+ * The WAL on this host that one repository does not have. It may hold the last commits, and whole timelines. A plan adds it to the
+ * repository's WAL, so that timelines and targets are found in both alike. {@link WalSurvey} makes it.
  */
-record UnarchivedWal(Path directory, TreeSet<WalSegmentName> segments) {
-    private static final int PAGE_HEADER_BYTES = 40;
-    private static final int LONG_HEADER = 0x2;
+public final class UnarchivedWal {
+    private final TreeMap<WalSegmentName, Path> segments = new TreeMap<>();
+    private final TreeMap<TimelineId, Timelines.Known> timelines = new TreeMap<>();
+    private final Map<WalFileName, Path> companions = new LinkedHashMap<>();
+    private final TreeMap<WalSegmentName, Path> unreadable = new TreeMap<>();
+    private final Map<TimelineId, Instant> lastCommits = new HashMap<>();
+    private final Map<TimelineId, Instant> lastWrites = new HashMap<>();
+    private final SortedSet<Path> onlyHere = new TreeSet<>();
+    private final Map<Path, FileTime> seen = new HashMap<>();
+    private final @Nullable Scheduler files;
+    private boolean encrypted;
 
-    /** @param stored what the repository has of the cluster */
-    static UnarchivedWal in(Path root, Header backup, Inventory.OfSystem stored) throws IOException {
-        TreeSet<WalSegmentName> left = new TreeSet<>();
-        Path link = RestoredPaths.WAL.under(root);
-        if (!Files.isDirectory(link)) {
-            return new UnarchivedWal(link, left);
-        }
-        Path wal = link.toRealPath();
-        WalSegmentSize size = backup.cluster().segmentSize();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(wal)) {
-            for (Path entry : entries) {
-                String name = entry.getFileName().toString();
-                if (WalSegmentName.isName(name)
-                        && stored.runs(WalSegmentName.parse(name).timeline())
-                                .runOf(WalSegmentName.parse(name))
-                                .isEmpty()
-                        && isWritten(entry, WalSegmentName.parse(name), backup)) {
-                    left.add(WalSegmentName.parse(name));
-                }
-            }
-        }
-        Lsn last = lastOfCleanStop(root);
-        if (last != null) {
-            left.removeIf(segment -> segment.start(size).plus(PAGE_HEADER_BYTES).equals(last));
-        }
-        return new UnarchivedWal(wal, left);
+    /** @param files reads the segments; null if there will be none */
+    public UnarchivedWal(@Nullable Scheduler files) {
+        this.files = files;
     }
 
-    /**
-     * Returns whether the server has written into the segment under this name. PostgreSQL renames old segments for later use,
-     * and until then they have their old content.
-     */
-    private static boolean isWritten(Path file, WalSegmentName name, Header backup) throws IOException {
-        WalSegmentSize size = backup.cluster().segmentSize();
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) != size.bytes()) {
-            return false;
-        }
-        ByteBuffer page = ByteBuffer.allocate(PAGE_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-            while (page.hasRemaining() && channel.read(page) >= 0) {
-                // read until the header is complete
-            }
-        }
-        // PostgreSQL 17, XLogLongPageHeaderData (xlog_internal.h)
-        return (page.getShort(2) & LONG_HEADER) != 0
-                && name.fits(size)
-                && page.getLong(8) == name.start(size).value()
-                && page.getLong(24) == backup.cluster().systemIdentifier().value();
+    /** The segments that recovery may replay, with their files. */
+    public TreeMap<WalSegmentName, Path> segments() {
+        return segments;
     }
 
-    /**
-     * Returns the position of the last record of a server that was shut down properly. A segment that begins with this record
-     * holds nothing else. Null after a crash.
-     */
-    private static @Nullable Lsn lastOfCleanStop(Path root) throws IOException {
-        if (!Files.exists(root.resolve(PgControl.PATH))) {
-            return null;
-        }
-        PgControl control = PgControl.read(root);
-        return control.state().isShutDown() ? control.checkpoint() : null;
+    /** The timelines whose history files the repository does not have. */
+    public TreeMap<TimelineId, Timelines.Known> timelines() {
+        return timelines;
     }
 
-    boolean isEmpty() {
-        return segments.isEmpty();
+    /** The history files of {@link #timelines}, and partial segments. They wait to be archived. */
+    Map<WalFileName, Path> companions() {
+        return companions;
     }
 
-    /** Returns the last segment of each timeline. The server may not have filled it. */
-    Map<TimelineId, WalSegmentName> last() {
-        Map<TimelineId, WalSegmentName> last = new HashMap<>();
-        segments.forEach(segment -> last.put(segment.timeline(), segment));
-        return last;
+    /** The segments of the old cluster that may hold commits and cannot be read. */
+    TreeMap<WalSegmentName, Path> unreadable() {
+        return unreadable;
     }
 
-    /**
-     * Puts all segments into another directory as well, because they are about to be removed here. Uses hard links if the file
-     * system allows it.
-     */
-    void link(Path into) throws IOException {
-        for (WalSegmentName segment : segments) {
-            Path from = directory.resolve(segment.toString());
-            Path to = into.resolve(segment.toString());
-            try {
-                Files.createLink(to, from);
-            } catch (FileAlreadyExistsException e) {
-                throw e;
-            } catch (IOException | UnsupportedOperationException e) {
-                copy(from, to);
-            }
-        }
-        SafeDirectory.sync(into);
+    /** Every file of the old cluster's WAL that the repository does not have, whether recovery can use it or not. */
+    SortedSet<Path> onlyHere() {
+        return onlyHere;
     }
 
-    /** Copies the last segment of each timeline, because PostgreSQL may write into it after it has replayed it. */
-    void copyLast(Path into) throws IOException {
-        for (WalSegmentName segment : last().values()) {
-            copy(directory.resolve(segment.toString()), into.resolve(segment.toString()));
-        }
-        SafeDirectory.sync(into);
+    /** The last change of each file of the old cluster's WAL, as the plan has seen it. */
+    Map<Path, FileTime> seen() {
+        return seen;
     }
 
-    static void copy(Path from, Path to) throws IOException {
-        try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel out = FileChannel.open(
-                        to,
-                        Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            long size = in.size();
-            for (long at = 0; at < size; ) {
-                at += in.transferTo(at, size - at, out);
-            }
-            out.force(true);
+    /** Whether the segments are unreadable because pg_tde encrypts them. */
+    boolean isEncrypted() {
+        return encrypted;
+    }
+
+    void encrypted() {
+        encrypted = true;
+    }
+
+    void used(TimelineId timeline, Instant lastWrite, @Nullable Instant lastCommit) {
+        // The time of a file is coarse, and may be a little earlier than that of the commit in it.
+        lastWrites.put(timeline, lastCommit != null && lastCommit.isAfter(lastWrite) ? lastCommit : lastWrite);
+        if (lastCommit != null) {
+            lastCommits.put(timeline, lastCommit);
         }
     }
 
-    /** Returns a text such as {@code 3 segments, 000000010000000000000007 to 000000010000000000000009}. */
-    @Override
-    public String toString() {
-        return segments.size() == 1
-                ? "segment " + segments.first()
-                : segments.size() + " segments, " + segments.first() + " to " + segments.last();
+    public boolean has(WalSegmentName segment) {
+        return segments.containsKey(segment);
+    }
+
+    /** Emits the content of a segment that this {@link #has}; the buffers are given. */
+    public Flux<ByteBuf> content(WalSegmentName segment) {
+        return new FileSource(requireNonNull(segments.get(segment)), requireNonNull(files)).bytes();
+    }
+
+    /** Returns the time of the last commit in these segments of a timeline. */
+    public Optional<Instant> lastCommit(TimelineId timeline) {
+        return Optional.ofNullable(lastCommits.get(timeline));
+    }
+
+    /** Returns when the server last wrote to a segment, if that is the last one of its timeline here. */
+    public Optional<Instant> lastWrite(@Nullable WalSegmentName segment) {
+        return segment == null || !has(segment)
+                ? Optional.empty()
+                : Optional.ofNullable(lastWrites.get(segment.timeline()));
+    }
+
+    /** Returns the segments that recovery reads from here, in their order. */
+    List<WalSegmentName> within(WalReach reach, TimelinePath path, WalSegmentSize size) {
+        return segments.keySet().stream()
+                .filter(segment -> !segment.start(size).isBefore(reach.first().start(size))
+                        && segment.start(size).isBefore(reach.end(size))
+                        && path.segmentAt(segment.start(size), size).equals(segment))
+                .toList();
+    }
+
+    /** Returns the last segment up to which the repository alone has the WAL of a plan. Null if it lacks the first one. */
+    public @Nullable WalSegmentName archivedThrough(WalReach reach, TimelinePath path, WalSegmentSize size) {
+        List<WalSegmentName> own = within(reach, path, size);
+        if (own.isEmpty()) {
+            return reach.through();
+        }
+        return own.get(0).equals(reach.first())
+                ? null
+                : path.segmentAt(own.get(0).start(size).plus(-1), size);
+    }
+
+    /** Returns a text such as {@code 3 files, 000000010000000000000007 to 000000010000000000000009}. */
+    static String describe(Collection<?> names) {
+        List<String> sorted = names.stream().map(Object::toString).sorted().toList();
+        return sorted.size() == 1
+                ? sorted.get(0)
+                : sorted.size() + " files, " + sorted.get(0) + " to " + sorted.get(sorted.size() - 1);
     }
 }

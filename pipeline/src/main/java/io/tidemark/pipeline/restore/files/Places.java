@@ -31,4 +31,9 @@ public record Places(Path root, List<LinkedDirectory> outside) {
     public Optional<LinkedDirectory> at(FilePath link) {
         return outside.stream().filter(place -> place.link().equals(link)).findFirst();
     }
+
+    /** Returns the directory that the restored cluster's WAL goes to. */
+    public Path wal() {
+        return at(RestoredPaths.WAL).map(LinkedDirectory::directory).orElse(RestoredPaths.WAL.under(root));
+    }
 }

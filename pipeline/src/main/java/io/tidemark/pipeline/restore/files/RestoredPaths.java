@@ -9,6 +9,7 @@ import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
+import io.tidemark.pipeline.wal.ProvidedWal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +46,8 @@ public final class RestoredPaths {
             "postmaster.opts",
             ChosenBranch.FILE,
             RestoreMarker.NAME,
-            RestoredTablespaces.FILE);
+            RestoredTablespaces.FILE,
+            ProvidedWal.FILE);
 
     private RestoredPaths() {}
 
@@ -53,8 +55,12 @@ public final class RestoredPaths {
         if (entry instanceof ManifestLine.StoredLink link) {
             return link.isRestored();
         }
-        return !entry.path().isAtTop()
-                || !NOT_FROM_BACKUP.contains(entry.path().name().toLowerCase(Locale.ROOT));
+        return isFromBackup(entry.path());
+    }
+
+    /** Returns false for the files that a restore never takes from a backup. */
+    public static boolean isFromBackup(FilePath path) {
+        return !path.isAtTop() || !NOT_FROM_BACKUP.contains(path.name().toLowerCase(Locale.ROOT));
     }
 
     /**

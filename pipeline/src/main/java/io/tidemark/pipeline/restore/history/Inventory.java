@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.restore.RestoreSource;
+import io.tidemark.pipeline.restore.directory.UnarchivedWal;
 import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,6 +50,7 @@ public final class Inventory {
         private TimelineMarks marks = TimelineMarks.NONE;
         private boolean hasMarks;
         private final Rivals rivals = new Rivals();
+        private UnarchivedWal unarchived = new UnarchivedWal(/* files= */ null);
 
         OfSystem(SystemIdentifier system) {
             this.system = system;
@@ -142,6 +144,17 @@ public final class Inventory {
             if (runs(segment.timeline()).runOf(segment).isEmpty()) {
                 runs(segment.timeline()).insert(segment, size.bytes());
             }
+        }
+
+        /** Adds the segments that only the cluster has which a restore replaces. */
+        public void add(UnarchivedWal found, WalSegmentSize size) {
+            unarchived = found;
+            found.segments().keySet().forEach(segment -> insert(segment, size));
+        }
+
+        /** The part of {@link #wal} that is on this host, and not in the repository. */
+        public UnarchivedWal unarchived() {
+            return unarchived;
         }
 
         public SegmentRuns runs(TimelineId timeline) {

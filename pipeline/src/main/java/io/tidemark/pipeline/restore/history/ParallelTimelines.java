@@ -137,6 +137,10 @@ public final class ParallelTimelines {
                         !path.contains(new WalLocation(timeline, one.stop().lsn())))
                 .max(Comparator.comparing(Header::label))
                 .map(one -> "backup " + one.label() + " was taken on it");
+        Optional<Instant> unarchived = system.unarchived().lastCommit(timeline).filter(time::isBefore);
+        if (unarchived.isPresent()) {
+            return Mono.just("the old cluster's last commit is of " + TargetTime.setting(unarchived.get()));
+        }
         return Mono.justOrEmpty(timelines.beside(path, timeline))
                 .filterWhen(span -> isArchivedAfter(ObjectNames.segment(system.system(), span.last()), time))
                 .flatMap(span -> commitAfter(span, time))

@@ -15,6 +15,8 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchReading;
 import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.directory.UnarchivedWal;
+import io.tidemark.pipeline.restore.history.Inventory;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.stage.Buffers;
@@ -41,7 +43,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * The WAL that a recovery replays: along its timelines and on its branch. It also reads segments that are stored under pg_tde's
- * encryption. Nothing is read before subscription.
+ * encryption, and those that only the old cluster has. Nothing is read before subscription.
  */
 public final class ReplayedLog {
     private final RestoreSource source;
@@ -50,18 +52,20 @@ public final class ReplayedLog {
     private final TimelinePath path;
     private final WalBranch branch;
     private final WalAsFound asFound;
+    private final UnarchivedWal unarchived;
     private final ArchivedLog archived;
     private final AtomicReference<@Nullable Throwable> unread = new AtomicReference<>();
 
     public ReplayedLog(
             RestoreSource source,
-            SystemIdentifier system,
+            Inventory.OfSystem stored,
             WalSegmentSize size,
             TimelinePath path,
             WalBranch branch,
             WalAsFound asFound) {
         this.source = source;
-        this.system = system;
+        this.system = stored.system();
+        this.unarchived = stored.unarchived();
         this.size = size;
         this.path = path;
         this.branch = branch;
@@ -72,12 +76,7 @@ public final class ReplayedLog {
     /** Returns the WAL that a plan goes along. */
     public static ReplayedLog of(RestorePlan.Draft draft) {
         return new ReplayedLog(
-                draft.source(),
-                draft.system().system(),
-                draft.segmentSize(),
-                draft.path(),
-                draft.branch(),
-                draft.asFound());
+                draft.source(), draft.system(), draft.segmentSize(), draft.path(), draft.branch(), draft.asFound());
     }
 
     /** A segment and the facts about it. */
@@ -93,7 +92,7 @@ public final class ReplayedLog {
     Flux<Found> search(Lsn from, Lsn end, LogSpan.Order order, LogQuestion question) {
         return Flux.defer(() -> Flux.fromIterable(spans(from, end, order)))
                 .transform(inTurn(
-                        span -> isAsFound(span.first())
+                        span -> isReadHere(span.first())
                                 ? inspected(span.first())
                                 : archived.search(List.of(span), order, question)
                                         .map(found -> new Found(found.segment(), found.facts())),
@@ -115,7 +114,7 @@ public final class ReplayedLog {
      *
      * @return where the records ended too early; empty if they did not
      */
-    Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records) {
+    public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records) {
         return Mono.using(
                 asFound::keys,
                 keys -> new SegmentRecords(segment, size, path.history(), WalReader.MAIN_DATA_BYTES)
@@ -131,8 +130,8 @@ public final class ReplayedLog {
     }
 
     /**
-     * Divides the WAL into rows of segments that {@link ArchivedLog} can read. Each encrypted segment is a row of its own,
-     * because this class reads it.
+     * Divides the WAL into rows of segments that {@link ArchivedLog} can read. A segment that is encrypted, or that only the old
+     * cluster has, is a row of its own, because this class reads it.
      */
     private List<LogSpan> spans(Lsn from, Lsn end, LogSpan.Order order) {
         List<LogSpan> spans = new ArrayList<>();
@@ -141,8 +140,8 @@ public final class ReplayedLog {
             LogSpan before = spans.isEmpty() ? null : spans.get(spans.size() - 1);
             if (before != null
                     && before.timeline().equals(segment.timeline())
-                    && !isAsFound(segment)
-                    && !isAsFound(before.last())) {
+                    && !isReadHere(segment)
+                    && !isReadHere(before.last())) {
                 spans.set(spans.size() - 1, new LogSpan(before.first(), segment));
             } else {
                 spans.add(new LogSpan(segment, segment));
@@ -158,7 +157,22 @@ public final class ReplayedLog {
         return asFound.objectOf(segment).isPresent();
     }
 
+    private boolean isReadHere(WalSegmentName segment) {
+        return isAsFound(segment) || unarchived.has(segment);
+    }
+
     private Mono<Found> inspected(WalSegmentName segment) {
+        if (unarchived.has(segment)) {
+            // The segment may end anywhere. OldWalCheck tells that from damage.
+            return Mono.defer(() -> {
+                LogInspector inspector = LogInspector.ofEverything();
+                return records(segment, record -> {
+                            inspector.passed(record.xid(), record.totalLength());
+                            inspector.accept(record);
+                        })
+                        .then(Mono.fromSupplier(() -> new Found(segment, inspector.facts(List.of()))));
+            });
+        }
         return Mono.using(asFound::keys, keys -> {
                     LogInspector inspector = new LogInspector();
                     CheckWal check = new CheckWal(SegmentCheck.ofServer(
@@ -186,6 +200,9 @@ public final class ReplayedLog {
     }
 
     private Flux<ByteBuf> file(WalSegmentName segment, AsFoundKeys keys) {
+        if (unarchived.has(segment)) {
+            return unarchived.content(segment);
+        }
         return Flux.defer(() -> isAsFound(segment)
                 ? asFound.opened(segment, keys)
                 : source.objects().file(branch.objectOf(system, segment), size.bytes(), facts -> {}));

@@ -71,8 +71,8 @@ public final class ReplayedSettings {
          * Returns the highest values of these and of the clusters that lie in the place of the restore, because their last WAL
          * may be replayed too. Blocks.
          */
-        public Found orHigherIn(List<Path> clusters) {
-            StandbySettings all = highest;
+        public Found orHigherIn(List<Path> clusters, StandbySettings inTheirWal) {
+            StandbySettings all = highest.or(inTheirWal);
             for (Path cluster : clusters) {
                 Path file = cluster.resolve(PgControl.PATH);
                 try {
@@ -96,6 +96,7 @@ public final class ReplayedSettings {
                 .onErrorResume(SourceLost::isWhy, why -> Mono.just(StandbySettings.NONE))
                 .flatMap(atBackup -> segments()
                         .take(MOST_ASKED)
+                        .filter(segment -> !draft.system().unarchived().has(segment))
                         .flatMap(this::of, AT_ONCE, 1)
                         .reduce(atBackup, StandbySettings::or)
                         .map(highest -> new Found(highest, unknown.get() + notAsked(), damage.get()))

@@ -163,10 +163,6 @@ public final class WalProof {
             LastTransaction.@Nullable End nearest,
             TimelinePath path,
             List<TimelineId> forks) {
-        if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
-            // the rest of the WAL may lie in the old cluster's pg_wal: OldClusterWal checks that
-            return;
-        }
         String why = whyNotReached(lastArchived);
         if (!why.isEmpty()) {
             String last = nearest == null

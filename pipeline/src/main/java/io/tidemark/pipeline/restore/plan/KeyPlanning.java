@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -114,9 +115,11 @@ final class KeyPlanning {
 
     /** Finds out how the principal keys change in the WAL that recovery may replay. */
     private Mono<ReplayedKeys> changes(RestorePlan.Draft draft) {
-        if (draft.wal().through() == null) {
+        WalSegmentName through = draft.archivedThrough();
+        if (through == null) {
             return Mono.just(ReplayedKeys.NONE);
         }
+        Lsn archived = through.end(draft.segmentSize());
         return Mono.using(
                         draft.asFound()::keys,
                         keys -> new KeysOfReplay(
@@ -126,7 +129,10 @@ final class KeyPlanning {
                                         segment -> draft.asFound().opened(segment, keys),
                                         segment -> draft.branch()
                                                 .objectOf(draft.system().system(), segment))
-                                .between(draft.path().history(), draft.backup().redo(), draft.until()))
+                                .between(
+                                        draft.path().history(),
+                                        draft.backup().redo(),
+                                        archived.isBefore(draft.until()) ? archived : draft.until()))
                 .doOnNext(changes -> requireRewritable(changes, draft.asFound()));
     }
 

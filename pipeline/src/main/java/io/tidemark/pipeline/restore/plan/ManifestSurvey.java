@@ -9,6 +9,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.server.SmallConfiguration;
 import io.tidemark.pipeline.restore.tde.EncryptedFiles;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ public final class ManifestSurvey {
     private final List<ManifestLine.Tablespace> tablespaces = new ArrayList<>();
     private final TreeMap<FilePath, ManifestLine.StoredDirectory> directories = new TreeMap<>();
     private final TreeMap<FilePath, ManifestLine.StoredLink> links = new TreeMap<>();
+    private final Map<FilePath, Path> configurationLinks = new HashMap<>();
     private final Map<FilePath, Integer> entries = new HashMap<>();
     private final SortedSet<WalSegmentName> ownWal = new TreeSet<>();
     private final List<FilePath> leftOut = new ArrayList<>();
@@ -140,6 +142,11 @@ public final class ManifestSurvey {
         return configurationNames;
     }
 
+    /** The links that the origin had in place of these files, with their targets. */
+    public Map<FilePath, Path> configurationLinks() {
+        return configurationLinks;
+    }
+
     /** Returns a file of {@code global} by its name. */
     ManifestLine.StoredFile shared(String name) {
         ManifestLine.StoredFile file = shared.get(name);
@@ -212,6 +219,9 @@ public final class ManifestSurvey {
         FilePath path = entry.path();
         if (isReplaced(entry)) {
             return;
+        }
+        if (entry instanceof ManifestLine.StoredLink link && SmallConfiguration.isName(path)) {
+            configurationLinks.put(path, link.target().toPath());
         }
         if (!RestoredPaths.isRestored(entry)) {
             if (leftOut.size() < MAX_NAMED) {

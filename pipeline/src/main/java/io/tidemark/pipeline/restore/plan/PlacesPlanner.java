@@ -47,7 +47,7 @@ public final class PlacesPlanner {
     static Places plan(Path root, ManifestSurvey survey, Map<Path, Path> locations, @Nullable Path present) {
         PlacesPlanner planner = new PlacesPlanner(root, locations);
         for (ManifestLine.StoredLink link : survey.links().values()) {
-            planner.add(link, survey);
+            planner.add(link, survey, present);
         }
         if (!survey.links().containsKey(RestoredPaths.WAL)) {
             planner.addWal(present);
@@ -56,8 +56,8 @@ public final class PlacesPlanner {
         return new Places(root, planner.places);
     }
 
-    private void add(ManifestLine.StoredLink link, ManifestSurvey survey) {
-        Path origin = link.target().toPath();
+    private void add(ManifestLine.StoredLink link, ManifestSurvey survey, @Nullable Path present) {
+        Path origin = link.isWal() && present != null ? present : link.target().toPath();
         FileMode mode = PRIVATE;
         for (ManifestLine.Tablespace tablespace : survey.tablespaces()) {
             if (tablespace.link().equals(link.path())) {

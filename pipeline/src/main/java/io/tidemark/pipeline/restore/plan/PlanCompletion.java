@@ -8,14 +8,19 @@ import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.Unfinished;
 import io.tidemark.pipeline.restore.directory.DirectoryCheck;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
+import io.tidemark.pipeline.restore.directory.KeptWal;
+import io.tidemark.pipeline.restore.directory.OldDirectory;
+import io.tidemark.pipeline.restore.directory.OldWalCheck;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
+import io.tidemark.pipeline.restore.directory.ReplacedCluster;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
-import io.tidemark.pipeline.restore.directory.StoppedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
@@ -45,6 +50,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link KeyPlanning} gets the keys once, if pg_tde encrypts the cluster.
  * <li>{@link SmallFiles} reads the configuration, and {@link ReplayedSettings} finds the settings that the replay of the WAL
  * needs, and damaged records on the way to the target.
+ * <li>{@link OldWalCheck} reads the WAL that only the old cluster has, if the restore replaces one.
  * <li>{@link PlacesPlanner} decides where tablespaces go, and {@link DirectoryCheck} checks that the restore may write into all
  * directories. Then the free space is compared with the size of the backup.
  * <li>{@link ServerPlan} collects the settings of the restored server, and the notes for the user.
@@ -113,8 +119,20 @@ public final class PlanCompletion {
     public Mono<RestorePlan> complete(RestorePlan.Draft draft, List<RestorePlan.Draft> all, List<Throwable> failures) {
         return survey(draft)
                 .flatMap(survey -> contents(draft, survey))
-                .publishOn(files)
-                .map(contents -> plan(draft, contents, repositories(draft, all), failures));
+                .flatMap(contents -> oldWal(draft, contents)
+                        .publishOn(files)
+                        .flatMap(wal -> Mono.fromCallable(
+                                () -> plan(draft, contents, wal, repositories(draft, all), failures))))
+                .onErrorMap(
+                        IOException.class,
+                        e -> new RefusedForSafety(
+                                "cannot look at '" + request.directory() + "': " + SystemWords.of(e), e));
+    }
+
+    private Mono<KeptWal> oldWal(RestorePlan.Draft draft, Contents contents) {
+        boolean all = request.target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
+        return new OldWalCheck(request, draft)
+                .run(contents.survey(), all ? OldWalCheck.End.OF_WAL : OldWalCheck.End.AT_RECORD, files);
     }
 
     private Mono<ManifestSurvey> survey(RestorePlan.Draft draft) {
@@ -184,28 +202,37 @@ public final class PlanCompletion {
 
     /** Looks at the directories on this host and puts the plan together. Blocks. */
     private RestorePlan plan(
-            RestorePlan.Draft draft, Contents contents, List<String> repositories, List<Throwable> failures) {
+            RestorePlan.Draft draft,
+            Contents contents,
+            KeptWal wal,
+            List<String> repositories,
+            List<Throwable> failures)
+            throws IOException {
         ManifestSurvey survey = contents.survey();
         requireOwnWal(draft, survey);
         Path root = TargetDirectory.resolved(request.directory());
-        InPlace instead = InPlace.of(request, root, draft, survey);
-        LastTransaction.End end = instead.last().replacementFor(request, draft, contents.end());
-        Places places = PlacesPlanner.plan(root, survey, request.locations(), instead.outsideWal());
+        LastTransaction.End end = contents.end();
+        Places places = PlacesPlanner.plan(root, survey, request.locations(), OldDirectory.outsideWal(request, root));
         TablespaceMap.rewritten(survey, places);
-        TargetDirectory.Start start = start(draft, survey, places);
+        DirectoryCheck check = new DirectoryCheck(
+                request,
+                draft.backup(),
+                new RestoreMarker(draft.backup().label(), root.toString(), clock.instant(), request.onto()),
+                before);
+        TargetDirectory.Start start = start(check, survey, places);
         requireNotEncrypted(survey, start);
         requireNotEncrypted(survey, contents.databases());
+        check.requireNotProduction(root, contents.databases().leftOut().values());
+        ReplacedCluster old = ReplacedCluster.of(check, start, places, survey, wal);
         requireSpace(root, survey, contents.databases(), start);
+
         ServerPlan server = new ServerPlan(request, draft, contents);
         server.addRecovery(restoreCommand, repositories, end);
-        server.addNeededByReplay(present(root));
+        server.addNeededByReplay(present(root), wal.needed());
         server.addTablespacesAndDatabases(end);
         failures.forEach(why -> server.note("a repository was left out: " + why.getMessage()));
-        server.addNotes(PlanNotes.of(request, draft, survey, start));
-        server.addNotes(instead.notes());
-        if (start == TargetDirectory.Start.STOPPED_CLUSTER) {
-            server.addNotes(StoppedCluster.notes(request, draft, survey, places));
-        }
+        server.addNotes(PlanNotes.of(request, draft, survey, start, old.files()));
+        server.addNotes(old.notes(request, start, root));
         server.noteEndOfTimeline();
         server.addKeys();
         server.addCopy();
@@ -219,18 +246,16 @@ public final class PlanCompletion {
                 server.settings(),
                 server.notes(),
                 contents.keys(),
-                contents.databases());
+                contents.databases(),
+                old);
     }
 
     /**
      * Checks that the restore may write into all directories of the plan, and returns how it treats what lies in the data
      * directory.
      */
-    private TargetDirectory.Start start(RestorePlan.Draft draft, ManifestSurvey survey, Places places) {
+    private TargetDirectory.Start start(DirectoryCheck starts, ManifestSurvey survey, Places places) {
         Path root = places.root();
-        RestoreMarker marker =
-                new RestoreMarker(draft.backup().label(), root.toString(), clock.instant(), request.onto());
-        DirectoryCheck starts = new DirectoryCheck(request, draft.backup(), marker, before);
         TargetDirectory.Start start = starts.inRoot(root);
         if (start == TargetDirectory.Start.OTHER_BACKUP && before == null) {
             InterruptedRestore.requireNothingElse(root, survey);
@@ -242,16 +267,12 @@ public final class PlanCompletion {
     }
 
     /** The clusters in the place of the restore whose last WAL recovery may replay. */
-    private List<Path> present(Path root) {
-        try {
-            return switch (request.onto()) {
-                case NOTHING -> List.of();
-                case STOPPED_CLUSTER -> List.of(root);
-                case RENAMED_CLUSTER -> RenamedCluster.clustersAt(root);
-            };
-        } catch (IOException e) {
-            throw new RefusedForSafety("cannot look beside '" + root + "': " + e.getMessage(), e);
-        }
+    private List<Path> present(Path root) throws IOException {
+        return switch (request.onto()) {
+            case NOTHING -> List.of();
+            case STOPPED_CLUSTER -> List.of(root);
+            case RENAMED_CLUSTER -> RenamedCluster.clustersAt(root);
+        };
     }
 
     /** Checks the WAL that the backup of a stopped directory needs to start: it must lie in the backup or in the repository. */

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.server.SmallConfiguration;
 import java.util.ArrayList;
@@ -14,7 +15,11 @@ final class PlanNotes {
     private PlanNotes() {}
 
     static List<String> of(
-            RestoreRequest request, RestorePlan.Draft draft, ManifestSurvey survey, TargetDirectory.Start start) {
+            RestoreRequest request,
+            RestorePlan.Draft draft,
+            ManifestSurvey survey,
+            TargetDirectory.Start start,
+            KeptFiles kept) {
         List<String> notes = new ArrayList<>();
         Header backup = draft.backup();
         if (start == TargetDirectory.Start.INTERRUPTED) {
@@ -26,18 +31,19 @@ final class PlanNotes {
             notes.add("the backup found " + survey.badBlocks() + " bad blocks, which are restored as they were: "
                     + String.join("; ", survey.damaged()));
         }
-        if (!survey.leftOut().isEmpty()) {
-            notes.add("not restored: "
-                    + String.join(
-                            ", ",
-                            survey.leftOut().stream().map(Object::toString).toList()));
+        List<String> leftOut = survey.leftOut().stream()
+                .filter(path -> !kept.covers(path))
+                .map(Object::toString)
+                .toList();
+        if (!leftOut.isEmpty()) {
+            notes.add("not restored: " + String.join(", ", leftOut));
         }
         if (backup.origin() == BackupOrigin.STOPPED) {
             notes.add(
                     "the backup is of a stopped directory and has no backup_label: PostgreSQL starts from pg_control's checkpoint "
                             + "and replays the archive from there");
         }
-        if (!SmallConfiguration.of(request, survey).isEmpty()) {
+        if (!SmallConfiguration.of(request, survey, kept).isEmpty()) {
             notes.add(
                     "the backup has no postgresql.conf, for the origin keeps it outside of its data directory: the copy gets a small one, which"
                             + " sets nothing, and a pg_hba.conf for connections from this host");

@@ -13,6 +13,8 @@ import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.directory.OldWalCheck;
+import io.tidemark.pipeline.restore.directory.ReplacedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.history.Inventory;
@@ -22,12 +24,14 @@ import io.tidemark.pipeline.restore.history.WalReach;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.server.StartCommand;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * What a restore will do. {@link Restore#plan} has found every pack and every WAL segment on the way to the target by name, has looked
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param notes what the user should know before the restore begins
  * @param keys null for a cluster that pg_tde does not encrypt
  * @param databases which databases come back without their data
+ * @param old what becomes of the cluster that the restore replaces
  */
 public record RestorePlan(
         RestoreRequest request,
@@ -54,7 +59,8 @@ public record RestorePlan(
         List<ServerSetting> settings,
         List<String> notes,
         @Nullable PlannedKeys keys,
-        DatabaseChoice databases) {
+        DatabaseChoice databases,
+        ReplacedCluster old) {
     private static final long STORED_BYTES_OF_STEP = 512 << 10;
 
     public RestorePlan {
@@ -114,6 +120,11 @@ public record RestorePlan(
             return choice.backup();
         }
 
+        /** Returns the last segment up to which the repository alone has the WAL. Null if it lacks the first one. */
+        public @Nullable WalSegmentName archivedThrough() {
+            return system.unarchived().archivedThrough(wal, path(), segmentSize());
+        }
+
         /**
          * Returns where recovery must end so that it does not leave its timelines. Empty if it cannot leave them.
          *
@@ -121,7 +132,7 @@ public record RestorePlan(
          * the last one began. PostgreSQL would go on with that WAL: it looks only at where a timeline begins, and not at where
          * the earlier one ends. Source: PostgreSQL 17, {@code XLogFileReadAnyTLI} (xlogrecovery.c).
          */
-        Optional<Lsn> requiredEnd() {
+        public Optional<Lsn> requiredEnd() {
             WalSegmentSize size = segmentSize();
             WalSegmentName missing = choice.path().segmentAt(wal.end(size), size);
             WalSegmentName through = wal.through();
@@ -189,7 +200,7 @@ public record RestorePlan(
 
     /** The last WAL segment in the repository that recovery can use. Empty if there is none. */
     public Optional<String> through() {
-        return Optional.ofNullable(draft.wal().through()).map(Object::toString);
+        return Optional.ofNullable(draft.archivedThrough()).map(Object::toString);
     }
 
     /**
@@ -199,6 +210,15 @@ public record RestorePlan(
      */
     public String startCommand(Path clusters) {
         return new StartCommand(clusters).of(this);
+    }
+
+    /** Fails if the target was searched in the archive, and the old cluster's WAL may drop something later. Blocks. */
+    public Mono<Void> requireNoLaterDrop() {
+        return Mono.<Void>fromCallable(() -> {
+                    OldWalCheck.requireNoLaterDrop(draft.system().unarchived());
+                    return null;
+                })
+                .onErrorMap(IOException.class, OldWalCheck::unreadable);
     }
 
     /** Returns the plan as text, line by line. */

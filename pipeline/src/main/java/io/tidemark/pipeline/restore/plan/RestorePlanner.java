@@ -19,6 +19,7 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BackupElsewhere;
 import io.tidemark.pipeline.restore.branch.BranchChoice;
 import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.directory.WalSurvey;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Inventory;
@@ -39,22 +40,25 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Makes the first half of a plan for one repository: which backup the restore begins with, along which timelines recovery goes,
  * and how far the archived WAL reaches. One use.
  * <ol>
  * <li>{@link ClusterReader} reads which backups and timelines the repository has.
+ * <li>{@link WalSurvey} adds the WAL that only the old cluster has, if the restore replaces one.
  * <li>{@link TargetChoice} chooses the timeline that holds the target, and the newest backup before the target.
  * <li>{@link BranchChoice} chooses between several contents of the same WAL segment, if the repository has such segments.
  * <li>{@link TargetSearch} finds the position of a transaction or a restore point in the WAL, if the target is one. The planner
- * then goes back to step 2, with this position as the target.
+ * then goes back to step 3, with this position as the target.
  * <li>{@link WalProof} checks that all WAL up to the target is there.
  * </ol>
  */
@@ -65,6 +69,7 @@ public final class RestorePlanner {
     private final CatalogReader catalog;
     private final HistoryChoice histories;
     private final ClusterReader reader;
+    private final Scheduler files;
     private final List<String> notes = new ArrayList<>();
     private final Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere;
     private TimelineMarks marks = TimelineMarks.NONE;
@@ -78,7 +83,9 @@ public final class RestorePlanner {
             RestoreSource source,
             RestoreRequest request,
             PrincipalKeys principals,
-            Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere) {
+            Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere,
+            Scheduler files) {
+        this.files = files;
         this.elsewhere = elsewhere;
         this.source = source;
         this.request = request;
@@ -99,9 +106,23 @@ public final class RestorePlanner {
             return new WalAsFound(source, cluster.system().system(), principals)
                     .look(cluster.system().asFound(), first, cluster.segmentSize())
                     .doOnNext(asFound -> countOtherForms(cluster, asFound))
-                    .flatMap(asFound ->
-                            withExactStarts(cluster).flatMap(exact -> chooseAndCheck(exact, request, null, asFound)));
+                    .flatMap(asFound -> withOldWal(cluster)
+                            .flatMap(this::withExactStarts)
+                            .flatMap(all -> chooseAndCheck(all, request, null, asFound)));
         });
+    }
+
+    /** Adds the segments and timelines that only the cluster has which the restore replaces. */
+    private Mono<StoredCluster> withOldWal(StoredCluster cluster) {
+        Header newest = cluster.backups().get(cluster.backups().size() - 1);
+        return new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), files)
+                .run()
+                .map(found -> {
+                    cluster.system().add(found, cluster.segmentSize());
+                    Map<TimelineId, Timelines.Known> all = new HashMap<>(cluster.histories());
+                    all.putAll(found.timelines());
+                    return cluster.withHistories(all);
+                });
     }
 
     private Mono<TimelineMarks> readMarks(StoredCluster cluster) {
@@ -196,7 +217,7 @@ public final class RestorePlanner {
 
     /**
      * Returns the position of a transaction or a restore point. Empty for other targets. Also empty if the target was not
-     * found, but may lie in WAL that the repository does not have.
+     * found, but may lie in WAL that is missing.
      */
     private Mono<Lsn> position(
             StoredCluster cluster,
@@ -214,14 +235,12 @@ public final class RestorePlanner {
                 .toList();
         TargetSearch search = new TargetSearch(
                 log(cluster, choice, branch, asFound), redos, branch.wal().end(cluster.segmentSize()));
-        boolean all =
-                branch.wal().through() != null && branch.wal().gaps().isEmpty() && !request.mayReplayOldClustersWal();
+        boolean all = branch.wal().through() != null && branch.wal().gaps().isEmpty();
         return search.find(target).switchIfEmpty(all ? search.refusal(target) : Mono.empty());
     }
 
     private ReplayedLog log(StoredCluster cluster, TargetChoice.Choice choice, WalBranch branch, WalAsFound asFound) {
-        return new ReplayedLog(
-                source, cluster.system().system(), cluster.segmentSize(), choice.path(), branch, asFound);
+        return new ReplayedLog(source, cluster.system(), cluster.segmentSize(), choice.path(), branch, asFound);
     }
 
     /**
@@ -278,10 +297,17 @@ public final class RestorePlanner {
         return withoutGap(proof, last)
                 .then(Mono.defer(() -> reached(last)))
                 .doOnNext(reached -> proof.requireAtLeast(reached.orElse(null)))
-                .then(lastArchived(cluster.system().system(), branch, asFound))
-                .delayUntil(archived -> last.nearest(request.target(), archived.orElse(null))
-                        .doOnNext(nearest ->
-                                proof.requireTarget(archived.orElse(null), nearest.orElse(null), choice.path(), forks)))
+                .then(lastArchived(cluster, choice.path(), branch, asFound))
+                .delayUntil(archived -> {
+                    Instant known = cluster.system()
+                            .unarchived()
+                            .lastWrite(wal.through())
+                            .or(() -> archived)
+                            .orElse(null);
+                    return last.nearest(request.target(), known)
+                            .doOnNext(
+                                    nearest -> proof.requireTarget(known, nearest.orElse(null), choice.path(), forks));
+                })
                 .delayUntil(archived -> asFound.requireOpen(closed))
                 .zipWith(
                         last.known(),
@@ -332,8 +358,11 @@ public final class RestorePlanner {
                 : Mono.just(Optional.empty());
     }
 
-    private Mono<Optional<Instant>> lastArchived(SystemIdentifier system, WalBranch branch, WalAsFound asFound) {
-        WalSegmentName through = branch.wal().through();
+    private Mono<Optional<Instant>> lastArchived(
+            StoredCluster cluster, TimelinePath path, WalBranch branch, WalAsFound asFound) {
+        SystemIdentifier system = cluster.system().system();
+        WalSegmentName through =
+                cluster.system().unarchived().archivedThrough(branch.wal(), path, cluster.segmentSize());
         Instant known = branch.archived();
         if (known != null) {
             return Mono.just(Optional.of(known));

@@ -47,6 +47,10 @@ final class SameCommand {
         request.databases().forEach(name -> words.addAll(List.of("--database", name)));
         request.branches().forEach(branch -> words.addAll(List.of("--branch", branch.toString())));
         words.addAll(keys(request.keys()));
+        if (request.old().walFrom() != null) {
+            words.addAll(List.of("--wal-from", request.old().walFrom().toString()));
+        }
+        request.old().consents().stream().sorted().forEach(consent -> words.add(consent.toString()));
         return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.log.LastTransaction;
@@ -71,7 +72,7 @@ final class ServerPlan {
                 aimed,
                 draft.path().timeline(),
                 restoreCommand.text(
-                        repositories, draft.wal().through(), draft.branch().chosen())));
+                        repositories, draft.archivedThrough(), draft.branch().chosen())));
         if (mayFailBehindTarget()) {
             settings.add(new ServerSetting("recovery_prefetch", "off"));
         }
@@ -109,10 +110,11 @@ final class ServerPlan {
      * Adds settings that must be as high as on the origin, because PostgreSQL stops or pauses the replay otherwise. Blocks.
      *
      * @param present clusters in the place of the restore whose last WAL may be replayed too
+     * @param inOldWal the highest values in that WAL
      */
-    void addNeededByReplay(List<Path> present) {
+    void addNeededByReplay(List<Path> present, StandbySettings inOldWal) {
         RaisedSettings raised =
-                RaisedSettings.of(contents.replayed().orHigherIn(present), contents.knownConfiguration());
+                RaisedSettings.of(contents.replayed().orHigherIn(present, inOldWal), contents.knownConfiguration());
         settings.addAll(raised.settings());
         notes.addAll(raised.notes());
     }

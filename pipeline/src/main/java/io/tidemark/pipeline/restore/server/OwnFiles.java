@@ -40,7 +40,8 @@ public final class OwnFiles {
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
-        own += SmallConfiguration.of(plan.request(), plan.survey()).size();
+        own += SmallConfiguration.of(plan.request(), plan.survey(), plan.old().files())
+                .size();
         return own;
     }
 
@@ -67,8 +68,9 @@ public final class OwnFiles {
         if (!branch.isNone()) {
             root.write(RestoredPaths.BRANCH, branch.content());
         }
-        for (Map.Entry<FilePath, String> file :
-                SmallConfiguration.of(plan.request(), plan.survey()).entrySet()) {
+        for (Map.Entry<FilePath, String> file : SmallConfiguration.of(
+                        plan.request(), plan.survey(), plan.old().files())
+                .entrySet()) {
             root.write(file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));
         }
         root.write(

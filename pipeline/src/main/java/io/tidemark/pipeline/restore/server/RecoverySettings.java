@@ -83,6 +83,14 @@ public final class RecoverySettings {
         return List.copyOf(settings);
     }
 
+    /** Returns whether a {@code postgresql.auto.conf} still has the setting by which a copy does not archive. */
+    public static boolean keepsFromArchiving(String autoConf) {
+        return AutoConf.line(ARCHIVE_MODE, List.of(autoConf))
+                .map(AutoConf::value)
+                .filter("off"::equals)
+                .isPresent();
+    }
+
     /** The names of the settings that every copy has until it takes its origin's place. */
     static List<String> ofCopies() {
         return OF_COPIES.stream().map(ServerSetting::name).toList();

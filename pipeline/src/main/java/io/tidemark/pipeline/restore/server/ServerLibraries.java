@@ -19,6 +19,11 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
     /** The oldest PostgreSQL that pg_tde 2.2.1 supports. */
     private static final int FIRST_MAJOR = 16;
 
+    /** Returns whether the origin had loaded pg_tde. */
+    public static boolean hadPgTde(Header backup) {
+        return hasPgTde(backup.libraries());
+    }
+
     /**
      * Finds the libraries that the server must load. The configuration in a backup may not name them: Debian keeps it outside
      * of the data directory, and on a new host it is as it was installed. Then the origin's list is set. If one of its

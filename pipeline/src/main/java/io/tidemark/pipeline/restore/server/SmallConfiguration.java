@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import java.util.LinkedHashMap;
@@ -32,13 +33,14 @@ public final class SmallConfiguration {
     /**
      * Returns the files to write. Empty if the backup has a {@code postgresql.conf}, or if the server takes its origin's place.
      */
-    public static Map<FilePath, String> of(RestoreRequest request, ManifestSurvey survey) {
+    public static Map<FilePath, String> of(RestoreRequest request, ManifestSurvey survey, KeptFiles kept) {
         Map<FilePath, String> files = new LinkedHashMap<>();
         if (request.lineage() == RestoreRequest.Lineage.COPY
-                && !survey.configurationNames().contains(RestoredPaths.CONF)) {
+                && !survey.configurationNames().contains(RestoredPaths.CONF)
+                && !kept.has(RestoredPaths.CONF)) {
             FILES.forEach((name, content) -> {
                 FilePath path = FilePath.of(name);
-                if (!survey.configurationNames().contains(path)) {
+                if (!survey.configurationNames().contains(path) && !kept.has(path)) {
                     files.put(path, content);
                 }
             });

@@ -13,9 +13,6 @@ import io.tidemark.pipeline.restore.PresentCluster;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.RestoreRequest.Onto;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.Running;
@@ -24,7 +21,6 @@ import io.tidemark.pipeline.restore.TestRepository;
 import io.tidemark.pipeline.restore.Wal;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.server.ServerSetting;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
 import io.tidemark.sinks.testing.FaultyStore;
@@ -78,20 +74,7 @@ final class InPlaceTest {
     }
 
     private RestoreRequest inPlace(Map<Path, Path> locations) {
-        return new RestoreRequest(
-                        target,
-                        new RecoveryTarget.Latest(),
-                        Inclusion.INCLUSIVE,
-                        Action.PROMOTE,
-                        Lineage.SAME_CLUSTER,
-                        null,
-                        null,
-                        null,
-                        null,
-                        locations,
-                        List.of(),
-                        KeyChoice.ORIGINS)
-                .withOnto(Onto.RENAMED_CLUSTER);
+        return PresentCluster.sameCluster(target, locations).withOnto(Onto.RENAMED_CLUSTER);
     }
 
     private RestorePlan plan() {
@@ -255,7 +238,7 @@ final class InPlaceTest {
         RestorePlan plan = Running.plan(repository, later);
         assertThat(String.join("\n", plan.notes())).contains(Wal.segment(1, 5).toString());
         RestorePlan position = Running.plan(
-                repository, inPlace(Map.of()).withTarget(new RecoveryTarget.Position(Lsn.parse("0/5000100"))));
+                repository, inPlace(Map.of()).withTarget(new RecoveryTarget.Position(Lsn.parse("0/5000028"))));
         assertThat(position.notes()).isNotEmpty();
     }
 

@@ -162,7 +162,8 @@ final class OtherBackupTest {
                 plan.settings(),
                 plan.notes(),
                 plan.keys(),
-                plan.databases());
+                plan.databases(),
+                plan.old());
     }
 
     private void restored(RestoreRequest request, ObjectStore through) {

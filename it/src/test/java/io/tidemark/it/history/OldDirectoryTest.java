@@ -1,0 +1,127 @@
+package io.tidemark.it.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Fixed histories of restores over production, which chance would seldom draw. */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class OldDirectoryTest {
+    private final Histories histories;
+
+    OldDirectoryTest(TestEnvironment environment, S3Servers buckets) {
+        histories = new Histories(environment, buckets);
+    }
+
+    private static Layout layout(Layout.Wal wal) {
+        return new Layout(wal, false, false, List.of("first"), false, true, 2, false);
+    }
+
+    private static List<String> delta(History history, String... more) {
+        return History.words(
+                List.of(
+                        "--delta",
+                        "--same-cluster",
+                        "--to",
+                        history.production().data().toString()),
+                more);
+    }
+
+    @Test
+    void promotedWhileArchivingFails_thenCrashed_hasEveryCommit_andArchivesThem() throws Exception {
+        histories.run(1, layout(Layout.Wal.PLAIN), history -> {
+            history.production().outage(Production.Outage.ARCHIVING);
+            Writes.transaction(history, 600);
+            Writes.transaction(history, 600);
+            Accidents.promote(history);
+            history.production().crash();
+            new Restores(history).replace(delta(history), Target.head(history, 2));
+        });
+    }
+
+    /** PostgreSQL archives a history file before the segments that wait, so the archive shows that they are missing. */
+    @Test
+    void historyFileIsArchivedAndEarlierSegmentsAreNot_recoveryTakesThemFromPgWal() throws Exception {
+        histories.run(2, layout(Layout.Wal.LINKED), history -> {
+            Production production = history.production();
+            production.outage(Production.Outage.ARCHIVING);
+            Writes.transaction(history, 600);
+            Cluster.execute(production.session(), "SELECT pg_switch_wal()");
+            Writes.transaction(history, 600);
+            Accidents.promote(history);
+            production.crash();
+            assertThat(production
+                            .cluster()
+                            .product()
+                            .in(production.data())
+                            .run("archive-push", "pg_wal/00000002.history")
+                            .exit())
+                    .isZero();
+            new Restores(history).replace(delta(history), Target.head(history, 2));
+        });
+    }
+
+    @Test
+    void oneDatabase_isNotRestoredOverProduction() throws Exception {
+        histories.run(3, layout(Layout.Wal.PLAIN), history -> {
+            Writes.database(history);
+            Backups.online(history);
+            history.production().stop();
+            for (List<String> how : List.of(delta(history), List.of("--in-place"))) {
+                List<String> words = History.words(List.of("restore"), "--database", "postgres");
+                words.addAll(how);
+                Programs.Outcome refused = history.tidemark(words);
+                assertThat(refused.exit()).isEqualTo(8);
+                assertThat(refused.errors())
+                        .contains("without the data of its other databases", "--empty-other-databases");
+            }
+            history.restart();
+        });
+    }
+
+    /** The restore runs in a container of its own, and sees neither the server's processes nor its shared memory. */
+    @Test
+    void serverInAnotherContainer_isNotTakenForStopped(TestEnvironment environment) throws Exception {
+        List<String> container = List.of("unshare", "--pid", "--ipc", "--fork", "--mount-proc");
+        assumeTrue(
+                Mounts.succeeds(History.words(container, "true").toArray(String[]::new)),
+                "needs: namespaces for processes");
+        histories.run(4, layout(Layout.Wal.PLAIN), history -> {
+            Product product = history.production().cluster().product();
+            List<String> restore = History.words(
+                    List.of(product.launcher().toString(), "restore", "--config"),
+                    product.configuration().toString());
+            restore.addAll(delta(history));
+            List<String> command = new ArrayList<>(container);
+            command.addAll(environment.scratch().account().command(restore));
+            Process process = new ProcessBuilder(command)
+                    .directory(environment.scratch().root().toFile())
+                    .redirectErrorStream(true)
+                    .start();
+
+            assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("another container");
+            assertThat(process.waitFor()).isEqualTo(8);
+            Writes.rows(history);
+        });
+    }
+
+    @AfterAll
+    void end() {
+        histories.close();
+    }
+}

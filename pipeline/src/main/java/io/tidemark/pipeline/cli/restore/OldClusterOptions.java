@@ -1,0 +1,67 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.OldCluster;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code restore} that are about the cluster which it replaces. */
+final class OldClusterOptions {
+    @Option(
+            names = "--wal-from",
+            paramLabel = "DIR",
+            description =
+                    "The pg_wal of a cluster whose data directory is lost: recovery also replays the commits that only it has.")
+    @Nullable
+    String walFrom;
+
+    @Option(
+            names = "--without-old-wal",
+            description =
+                    "With --in-place or --delta: restore only what the repository has. Later commits in the old pg_wal are"
+                            + " left out; its files are kept.")
+    boolean withoutOldWal;
+
+    @Option(
+            names = "--assume-stopped",
+            description =
+                    "With --in-place or --delta: go on although there is a postmaster.pid. Make sure first that no server"
+                            + " runs there, in another container or on another host either.")
+    boolean assumeStopped;
+
+    @Option(
+            names = "--empty-other-databases",
+            description = "With --database: let production come back without the data of the other databases.")
+    boolean emptyOtherDatabases;
+
+    OldCluster said(Path workingDirectory, RestoreRequest.Onto onto, List<String> databases) {
+        Set<OldCluster.Consent> consents = EnumSet.noneOf(OldCluster.Consent.class);
+        if (withoutOldWal) {
+            consents.add(OldCluster.Consent.WITHOUT_OLD_WAL);
+        }
+        if (assumeStopped) {
+            consents.add(OldCluster.Consent.ASSUME_STOPPED);
+        }
+        if (withoutOldWal && walFrom != null) {
+            throw new UsageError(
+                    "--wal-from replays the old cluster's WAL, and --without-old-wal leaves it out",
+                    "give one of them");
+        }
+        if (!consents.isEmpty() && onto == RestoreRequest.Onto.NOTHING) {
+            throw new UsageError(consents.iterator().next() + " has no meaning without --in-place or --delta");
+        }
+        if (emptyOtherDatabases) {
+            if (databases.isEmpty()) {
+                throw new UsageError("--empty-other-databases has no meaning without --database");
+            }
+            consents.add(OldCluster.Consent.EMPTY_OTHER_DATABASES);
+        }
+        return new OldCluster(
+                walFrom == null ? null : RestoreOptions.path("--wal-from", workingDirectory, walFrom), consents);
+    }
+}

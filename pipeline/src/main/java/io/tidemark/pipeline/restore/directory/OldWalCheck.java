@@ -1,0 +1,318 @@
+package io.tidemark.pipeline.restore.directory;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.postgres.StandbySettings;
+import io.tidemark.pipeline.restore.OldCluster;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.SourceLost;
+import io.tidemark.pipeline.restore.log.LastTransaction;
+import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.plan.ManifestSurvey;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.time.TargetTime;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalEnd;
+import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.log.LogInspector;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.ObjectData;
+import io.tidemark.pipeline.wal.rmgr.XlogData;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Reads the {@link UnarchivedWal} that a plan replays, record by record, and decides what the restored {@code pg_wal} gets.
+ * PostgreSQL takes any fault in a file there for the end of the WAL, and is promoted without the commits after it. So the restore
+ * must refuse instead. One use.
+ */
+public final class OldWalCheck {
+    private static final String WITHOUT =
+            OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has, without its commits";
+
+    private final RestoreRequest request;
+    private final RestorePlan.Draft draft;
+    private final WalSegmentSize size;
+    private final UnarchivedWal wal;
+    private final List<WalSegmentName> replayed;
+    private final LastTransaction.Latest transactions = new LastTransaction.Latest();
+    private StandbySettings needed = StandbySettings.NONE;
+    /** Where the first record that was read says that the one before it begins. */
+    private @Nullable Lsn linkBack;
+
+    private @Nullable Lsn lastRecord;
+    private Lsn recordsEnd = Lsn.INVALID;
+
+    public OldWalCheck(RestoreRequest request, RestorePlan.Draft draft) {
+        this.request = request;
+        this.draft = draft;
+        this.size = draft.segmentSize();
+        this.wal = draft.system().unarchived();
+        this.replayed = new ArrayList<>(wal.within(draft.wal(), draft.path(), size));
+    }
+
+    /**
+     * Fails with {@link RefusedForSafety} or {@link IntegrityFailed} if recovery would end before the target.
+     *
+     * @param end where recovery ends
+     */
+    public Mono<KeptWal> run(ManifestSurvey survey, End end, Scheduler files) {
+        return Mono.fromCallable(() -> {
+                    requireReadable(survey, end);
+                    read();
+                    return kept(survey);
+                })
+                .subscribeOn(files)
+                .delayUntil(kept -> requireJoint())
+                .onErrorMap(IOException.class, OldWalCheck::unreadable);
+    }
+
+    public static RefusedForSafety unreadable(IOException why) {
+        return new RefusedForSafety("cannot read the WAL of the old cluster: " + SystemWords.of(why), WITHOUT, why);
+    }
+
+    /** Where recovery ends. */
+    public enum End {
+        /** At a record that the plan has found. */
+        AT_RECORD,
+        /** At the end of the WAL: the target is the latest point, or a time that no later transaction follows. */
+        OF_WAL
+    }
+
+    private void requireReadable(ManifestSurvey survey, End end) {
+        TreeMap<WalSegmentName, Path> unreadable = new TreeMap<>(wal.unreadable());
+        boolean encrypted = wal.isEncrypted() || survey.encrypted().isKnown();
+        if (survey.encrypted().isKnown()) {
+            // The restored server gets a new WAL key, and could not read these files even where they are plain.
+            replayed.forEach(segment ->
+                    unreadable.put(segment, requireNonNull(wal.segments().get(segment))));
+        }
+        unreadable.keySet().removeIf(segment -> !replayed.contains(segment) && !(end == End.OF_WAL && isNext(segment)));
+        if (unreadable.isEmpty()) {
+            return;
+        }
+        Path first = unreadable.firstEntry().getValue();
+        if (encrypted) {
+            throw new RefusedForSafety(
+                    "the repository does not have the last WAL of the old cluster, from '" + first
+                            + "' on, and this version cannot replay it because pg_tde encrypts the cluster",
+                    "start the old server and shut it down again, so that it archives this WAL. " + WITHOUT);
+        }
+        throw new IntegrityFailed(
+                "'" + first + "' may hold the last commits, and is damaged: it is not a WAL segment of this cluster",
+                WITHOUT);
+    }
+
+    /** Returns whether a segment would continue the WAL of the plan. */
+    private boolean isNext(WalSegmentName segment) {
+        return segment.fits(size)
+                && !segment.start(size).isBefore(draft.wal().end(size))
+                && draft.path().segmentAt(segment.start(size), size).equals(segment);
+    }
+
+    /** Reads each row of segments that follow each other. The repository may have those between two rows. */
+    private void read() throws IOException {
+        for (int from = 0, to = 1; from < replayed.size(); from = to++) {
+            while (to < replayed.size()
+                    && replayed.get(to).start(size).equals(replayed.get(to - 1).end(size))) {
+                to++;
+            }
+            List<WalSegmentName> row = replayed.subList(from, to);
+            WalEnd end = WalFiles.read(
+                    row.get(0),
+                    row.stream().map(this::file).toList(),
+                    draft.path().history(),
+                    this::take);
+            recordsEnd = end.recordsEnd();
+            if (end.kind() != WalEnd.Kind.INPUT && goesOnAfter(end, row)) {
+                requireTargetBefore(end, row.get(0));
+                return;
+            }
+        }
+        if (!replayed.isEmpty()
+                && isPosition()
+                && !isReached(replayed.get(0))
+                && wal.has(requireNonNull(draft.wal().through()))) {
+            throw new RefusedForSafety(
+                    "the target is not reached: the last record in the WAL of the old cluster "
+                            + (lastRecord == null ? "is earlier" : "begins at " + lastRecord),
+                    "--latest restores all that there is");
+        }
+    }
+
+    private Path file(WalSegmentName segment) {
+        return requireNonNull(wal.segments().get(segment));
+    }
+
+    private void take(WalRecord record) {
+        if (lastRecord == null && record.start().lsn().isBefore(replayed.get(0).end(size))) {
+            linkBack = record.previous();
+        }
+        lastRecord = record.start().lsn();
+        transactions.take(record);
+        MainData data = MainData.of(record);
+        if (data instanceof XlogData.ParameterChange change) {
+            needed = needed.or(StandbySettings.of(change));
+        } else if (data instanceof ObjectData.CreateTablespace && request.lineage() == RestoreRequest.Lineage.COPY) {
+            throw new RefusedForSafety(
+                    "the WAL of the old cluster creates a tablespace at " + lastRecord
+                            + ", and a copy would write into its directory",
+                    "--same-cluster if the old cluster does not run any more");
+        }
+    }
+
+    /** Returns whether the server has written more after the last sound record. A crash leaves at most the rest of one page. */
+    private boolean goesOnAfter(WalEnd end, List<WalSegmentName> row) throws IOException {
+        WalSegmentName last = row.get(row.size() - 1);
+        if (!last.equals(draft.wal().through()) || end.at().isBefore(last.start(size))) {
+            return true;
+        }
+        int page = draft.backup().cluster().walBlockSize();
+        Lsn start = last.start(size);
+        for (long offset = end.at().alignedDown(page).distanceFrom(start) + page;
+                offset < size.bytes();
+                offset += page) {
+            if (WalListing.isPageOf(file(last), start, offset)) {
+                // A server that still runs may have written this page just now.
+                return ServerSigns.serverUsing(requireNonNull(file(last).getParent()))
+                        .isEmpty();
+            }
+        }
+        return false;
+    }
+
+    private void requireTargetBefore(WalEnd damage, WalSegmentName first) {
+        LastTransaction.End last = transactions.end();
+        boolean before = switch (request.target().kind()) {
+            case LATEST -> false;
+            case TIME -> last != null && !last.replacesTargetOf(request);
+            case IMMEDIATE, LSN, XID, NAME -> isReached(first);
+        };
+        if (!before) {
+            throw new IntegrityFailed(
+                    "the WAL of the old cluster in '" + file(first).getParent()
+                            + "' is damaged, and goes on after the damage: " + damage.why(),
+                    (lastRecord == null ? "" : "--lsn " + lastRecord + " restores all that comes before the damage. ")
+                            + WITHOUT);
+        }
+        // PostgreSQL would archive the damaged segment, and later restores would stop at it.
+        replayed.removeIf(segment -> segment.start(size).isAfter(recordsEnd));
+    }
+
+    private boolean isPosition() {
+        return request.target().kind() == RecoveryTarget.Kind.LSN;
+    }
+
+    /** PostgreSQL stops at the first record that begins at the target's position or after it. */
+    private boolean isReached(WalSegmentName first) {
+        return !draft.until().plus(-1).isAfter(lastRecord == null ? first.start(size) : lastRecord);
+    }
+
+    /** Fails if the first segment belongs to another history than the archived one before it. */
+    private Mono<Void> requireJoint() {
+        Lsn link = linkBack;
+        WalSegmentName before = wal.archivedThrough(draft.wal(), draft.path(), size);
+        if (link == null || before == null || replayed.isEmpty()) {
+            return Mono.empty();
+        }
+        AtomicReference<@Nullable Lsn> last = new AtomicReference<>();
+        return ReplayedLog.of(draft)
+                .records(before, record -> last.set(record.start().lsn()))
+                // The last record may be longer than a segment, and is not read then.
+                .map(end -> end.kind() != WalEnd.Kind.INPUT)
+                .defaultIfEmpty(true)
+                .onErrorReturn(SourceLost::isWhy, false)
+                .filter(known -> known && last.get() != null && !link.equals(last.get()))
+                .flatMap(broken -> Mono.error(new RefusedForSafety(
+                        "'" + file(replayed.get(0)) + "' does not continue segment " + before
+                                + " of the repository: one of them is damaged, or the server was set back",
+                        WITHOUT)));
+    }
+
+    private KeptWal kept(ManifestSurvey survey) {
+        Map<WalFileName, Path> placed = new LinkedHashMap<>();
+        Set<WalFileName> ready = new HashSet<>();
+        for (WalSegmentName segment : replayed) {
+            // The backup of a stopped directory has its last segment itself. The old cluster may have more of it, or
+            // less.
+            if (!survey.ownWal().contains(segment)
+                    || !recordsEnd.isBefore(draft.backup().stop().lsn())) {
+                placed.put(new WalFileName.Segment(segment), file(segment));
+                if (!recordsEnd.isBefore(segment.end(size)) || !segment.equals(replayed.get(replayed.size() - 1))) {
+                    ready.add(new WalFileName.Segment(segment));
+                }
+            }
+        }
+        draft.requiredEnd()
+                .ifPresent(fork -> draft.path().legs().stream()
+                        .filter(leg -> fork.equals(leg.end()))
+                        .map(leg -> WalSegmentName.of(leg.timeline(), fork, size))
+                        .filter(wal::has)
+                        .forEach(segment -> placed.put(new WalFileName.Segment(segment), file(segment))));
+        wal.companions().forEach((name, file) -> {
+            if (name instanceof WalFileName.History || !survey.encrypted().isKnown()) {
+                placed.put(name, file);
+                ready.add(name);
+            }
+        });
+        return new KeptWal(placed, ready, needed, wal);
+    }
+
+    /**
+     * Fails if the old cluster has WAL that a search of the archive for a DROP or a TRUNCATE should have seen. Blocks.
+     *
+     * @throws RefusedForSafety if that WAL removes a table or a database, or may do so
+     */
+    public static void requireNoLaterDrop(UnarchivedWal wal) throws IOException {
+        String what = "";
+        if (!wal.unreadable().isEmpty() || !wal.timelines().isEmpty()) {
+            what = "may drop something";
+        }
+        List<Map.Entry<WalSegmentName, Path>> segments =
+                List.copyOf(wal.segments().entrySet());
+        for (int i = 0; i < segments.size(); i++) {
+            LogInspector inspector = new LogInspector();
+            WalSegmentName segment = segments.get(i).getKey();
+            List<Path> withNext = segments.subList(i, Math.min(i + 2, segments.size())).stream()
+                    .map(Map.Entry::getValue)
+                    .toList();
+            WalFiles.read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
+            LogFacts facts = inspector.facts(List.of());
+            if (!facts.removals().isEmpty()) {
+                LogFacts.Removal last = facts.removals().get(facts.removals().size() - 1);
+                what = "drops, truncates or rewrites something in transaction " + last.xid() + " at "
+                        + TargetTime.setting(last.time());
+            } else if (!facts.databaseRemovals().isEmpty()) {
+                what = "drops a database in transaction "
+                        + facts.databaseRemovals().get(0).xid();
+            }
+        }
+        if (!what.isEmpty()) {
+            throw new RefusedForSafety(
+                    "--before has searched the archive, but the old cluster has later WAL, which " + what,
+                    "start the old server and shut it down again, so that it archives this WAL; or give --xid with --exclusive. "
+                            + OldCluster.Consent.WITHOUT_OLD_WAL + " takes what the archive shows");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.tidemark.pipeline.restore.directory;
+
+import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.LinkedDirectory;
+import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.plan.ManifestSurvey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a plan has decided about the cluster that the restore replaces. For a restore into an empty directory all parts are empty.
+ * Blocks: for the scheduler of files.
+ *
+ * @param wal its WAL that the repository does not have
+ * @param files its files and links that the restored directory has too
+ * @param survivors the disks with {@code pg_wal} and tablespaces that have outlived a lost data directory. Their files are set
+ *     aside first
+ * @param laterTablespaces its tablespaces that are newer than the backup, if the restore writes over it. Their files are set aside,
+ *     because recovery creates them again
+ */
+public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors, List<Path> laterTablespaces) {
+    /** @throws RefusedForSafety if the restore would harm the old cluster, or another one */
+    public static ReplacedCluster of(
+            DirectoryCheck check, TargetDirectory.Start start, Places places, ManifestSurvey backup, KeptWal wal)
+            throws IOException {
+        RestoreRequest request = check.request();
+        List<Path> later = new ArrayList<>();
+        if (start == TargetDirectory.Start.STOPPED_CLUSTER
+                && request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
+            RenamedCluster.linkedFrom(places.root()).forEach((link, directory) -> {
+                if (!link.equals(RestoredPaths.WAL)
+                        && !backup.links().containsKey(link)
+                        && places.outside().stream()
+                                .noneMatch(place -> place.directory().equals(directory))) {
+                    later.add(directory);
+                }
+            });
+        }
+        ReplacedCluster replaced = new ReplacedCluster(
+                wal,
+                OldDirectory.survey(request, start, places, backup, wal),
+                places.outside().stream()
+                        .filter(place -> check.hasSurvived(places.root(), place))
+                        .map(LinkedDirectory::directory)
+                        .toList(),
+                later);
+        replaced.requireNoOtherServer(request, places);
+        return replaced;
+    }
+
+    /** The links of a copied data directory lead to the disks of the original, whose server may run. */
+    private void requireNoOtherServer(RestoreRequest request, Places places) throws IOException {
+        List<Path> changed = new ArrayList<>(laterTablespaces);
+        places.outside().forEach(place -> changed.add(place.directory()));
+        if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
+            changed.addAll(RenamedCluster.linkedFrom(places.root()).values());
+        }
+        for (Path directory : changed) {
+            Path server = ServerSigns.serverUsing(directory).orElse(places.root());
+            if (!server.equals(places.root())) {
+                throw new RefusedForSafety(
+                        "the PostgreSQL server in '" + server + "' uses '" + directory
+                                + "', which the restore would change",
+                        "stop that server, or restore into a new directory with --tablespace-map " + directory
+                                + "=DIR");
+            }
+        }
+    }
+
+    /**
+     * Checks once more that nothing has happened since the plan was made, and makes room for the restored cluster.
+     *
+     * @param remarks gets what the user should know
+     * @return where the old files are now
+     */
+    public Moves makeRoom(RestoreRequest request, Places places, Instant now, List<String> remarks) throws IOException {
+        if (request.onto() != RestoreRequest.Onto.NOTHING) {
+            TargetDirectory.requireNoServer(places.root(), request.old());
+        }
+        requireNoOtherServer(request, places);
+        wal.requireUnchanged();
+        Moves moves = new Moves();
+        if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
+            remarks.addAll(RenamedCluster.renameOld(places.root(), now, moves));
+        }
+        remarks.addAll(RenamedCluster.setAside(survivors, now, moves));
+        return moves;
+    }
+
+    /** Returns what the plan says about the old cluster. */
+    public List<String> notes(RestoreRequest request, TargetDirectory.Start start, Path root) throws IOException {
+        List<String> notes = new ArrayList<>();
+        boolean overCluster = start == TargetDirectory.Start.STOPPED_CLUSTER;
+        if (overCluster) {
+            notes.add(
+                    "the directory holds a cluster: files that the backup does not have are removed, and only pages that differ are"
+                            + " written");
+        } else if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && RenamedCluster.isClusterIn(root)) {
+            notes.add("the cluster that lies there is renamed to '" + root + ".old-TIME' and otherwise left as it is");
+            ServerSigns signs = ServerSigns.in(root);
+            if (signs.verdict() != ServerSigns.Verdict.STOPPED) {
+                notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");
+            }
+        } else if (request.onto() != RestoreRequest.Onto.NOTHING
+                && wal.all().seen().isEmpty()
+                && wal.files().isEmpty()) {
+            notes.add(
+                    "the directory holds no cluster: if its pg_wal has survived on another disk, it has the last commits;"
+                            + " name it with --wal-from DIR");
+        }
+        if (!wal.files().isEmpty()) {
+            notes.add("the repository does not have the last WAL of the old cluster (" + wal
+                    + "): recovery replays it if the target lies after it, and the server archives it");
+        }
+        List<Path> leftOut = wal.leftOut();
+        if (!leftOut.isEmpty()) {
+            notes.add("the old cluster has WAL that the repository does not have and that is not replayed ("
+                    + UnarchivedWal.describe(
+                            leftOut.stream().map(Path::getFileName).toList()) + "): it is kept"
+                    + (overCluster ? " in '" + StoppedCluster.directoryForWal(root) + "'" : "")
+                    + (request.lineage() == RestoreRequest.Lineage.COPY
+                            ? "; with --same-cluster it would be replayed"
+                            : ""));
+        }
+        Stream.concat(survivors.stream(), laterTablespaces.stream())
+                .forEach(directory ->
+                        notes.add("the old files in '" + directory + "' are moved into a directory old-TIME there"));
+        if (!files.staying().isEmpty()) {
+            notes.add("these are not from the backup, and stay as they are: " + names(files.staying()));
+        }
+        if (!files.links().isEmpty()) {
+            notes.add("these links are made again: " + names(files.links().keySet()));
+        }
+        return notes;
+    }
+
+    private static String names(Set<FilePath> paths) {
+        return paths.stream().map(FilePath::toString).limit(20).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,360 @@
+package io.tidemark.pipeline.restore.directory;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.restore.OldCluster;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.RestoreSource;
+import io.tidemark.pipeline.restore.SourceLost;
+import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.SegmentRuns;
+import io.tidemark.pipeline.restore.history.Timelines;
+import io.tidemark.pipeline.stage.SegmentRecords;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.pipeline.wal.WalReader;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Compares all WAL on this host with one repository: that of the cluster which a restore replaces, that which earlier restores have
+ * kept, and that which the user has named. Changes nothing. One use.
+ */
+public final class WalSurvey {
+    private final RestoreRequest request;
+    private final RestoreSource repository;
+    private final Inventory.OfSystem stored;
+    private final Header backup;
+    private final WalSegmentSize size;
+    private final Map<TimelineId, Timelines.Known> known;
+    private final Scheduler files;
+    private final UnarchivedWal found;
+    private final List<WalListing> listings = new ArrayList<>();
+
+    /**
+     * @param backup the newest backup of the cluster
+     * @param histories the timelines that the repository knows
+     */
+    public WalSurvey(
+            RestoreRequest request,
+            RestoreSource repository,
+            Inventory.OfSystem stored,
+            Header backup,
+            Map<TimelineId, Timelines.Known> histories,
+            Scheduler files) {
+        this.request = request;
+        this.repository = repository;
+        this.stored = stored;
+        this.backup = backup;
+        this.size = backup.cluster().segmentSize();
+        this.known = new HashMap<>(histories);
+        this.files = files;
+        this.found = new UnarchivedWal(files);
+    }
+
+    /** Fails with {@link RefusedForSafety} if the old cluster and the repository have different WAL under one name. */
+    public Mono<UnarchivedWal> run() {
+        if (request.onto() == RestoreRequest.Onto.NOTHING && request.old().walFrom() == null) {
+            return Mono.just(found);
+        }
+        return Mono.fromCallable(this::list)
+                .subscribeOn(files)
+                .flatMapIterable(unproven -> unproven)
+                .transform(inTurn(this::compare, 1))
+                .then(Mono.just(found))
+                .onErrorMap(
+                        IOException.class,
+                        e -> new RefusedForSafety(
+                                "cannot look at the WAL of the old cluster: " + SystemWords.of(e), e));
+    }
+
+    /**
+     * The last segment of a timeline that the repository has by name, although PostgreSQL has not marked it as archived.
+     *
+     * @param last the last record that begins in it
+     */
+    private record Unproven(WalListing listing, WalSegmentName segment, Fingerprint last) {}
+
+    /** Tells a record from the one that another history has at the same position. */
+    private record Fingerprint(Lsn start, Lsn previous, int length, long xid, int mainData) {
+        static Fingerprint of(WalRecord record) {
+            return new Fingerprint(
+                    record.start().lsn(),
+                    record.previous(),
+                    record.totalLength(),
+                    record.xid(),
+                    record.mainData().hashCode());
+        }
+    }
+
+    private List<Unproven> list() throws IOException {
+        List<Unproven> unproven = new ArrayList<>();
+        for (WalSource source : WalSource.of(request, TargetDirectory.resolved(request.directory()))) {
+            WalListing listing = WalListing.of(source, backup);
+            requireNamedWal(listing);
+            if (!listing.isOfOtherSystem()) {
+                Set<TimelineId> foreign = addHistories(listing);
+                addSegments(listing, foreign);
+                if (source.age() != WalSource.Age.EARLIER && !source.isOfCopy()) {
+                    unproven.addAll(unproven(listing, foreign));
+                }
+                if (source.age() == WalSource.Age.PRESENT) {
+                    found.seen().putAll(KeptWal.changesIn(source.directory()));
+                }
+            }
+        }
+        for (TimelineId timeline : found.segments().keySet().stream()
+                .map(WalSegmentName::timeline)
+                .distinct()
+                .toList()) {
+            addLastUse(timeline);
+        }
+        return unproven;
+    }
+
+    /** The directory that the user has named comes first. */
+    private void requireNamedWal(WalListing listing) {
+        Path named = request.old().walFrom();
+        boolean isEmpty = listing.segments().isEmpty()
+                && listing.partials().isEmpty()
+                && listing.unreadable().isEmpty();
+        if (named != null
+                && listings.isEmpty()
+                && (listing.isOfOtherSystem() || (isEmpty && listing.source().cluster() == null))) {
+            throw new RefusedForSafety(
+                    "--wal-from '" + named + "' has no WAL of the cluster with the system identifier "
+                            + stored.system(),
+                    "name the old cluster's pg_wal; is its disk mounted?");
+        }
+        listings.add(listing);
+    }
+
+    /** Returns the timelines of this directory that are not those of the cluster, although they may have the same numbers. */
+    private Set<TimelineId> addHistories(WalListing listing) throws IOException {
+        WalSource source = listing.source();
+        Set<TimelineId> foreign = new HashSet<>();
+        for (Map.Entry<TimelineId, Path> file : listing.histories().entrySet()) {
+            TimelineId timeline = file.getKey();
+            Timelines.Known own = history(timeline, file.getValue());
+            Timelines.Known other = known.get(timeline);
+            if (other != null && (own == null || own.history().equals(other.history()))) {
+                if (found.timelines().containsKey(timeline)) {
+                    keep(listing, file.getValue());
+                }
+                continue;
+            }
+            keep(listing, file.getValue());
+            if (own == null) {
+                // If the timeline has segments, the plan misses its history file and says so.
+                continue;
+            }
+            if (other != null && source.age() != WalSource.Age.EARLIER && !source.isOfCopy()) {
+                conflict(file.getValue(), "two servers were promoted and gave their timelines the same number");
+            }
+            if (other != null || source.isOfCopy() || isSuperseded(source, own, foreign)) {
+                foreign.add(timeline);
+            } else if (request.mayReplayOldClustersWal()) {
+                known.put(timeline, own);
+                found.timelines().put(timeline, own);
+                found.companions().put(new WalFileName.History(timeline), file.getValue());
+            }
+        }
+        return foreign;
+    }
+
+    /** A timeline that only an earlier cluster had does not count if production has begun another one since. */
+    private boolean isSuperseded(WalSource source, Timelines.Known own, Set<TimelineId> foreign) {
+        Instant begun = requireNonNull(own.begun());
+        return own.history().ancestors().stream().anyMatch(ancestor -> foreign.contains(ancestor.timeline()))
+                || (source.age() != WalSource.Age.PRESENT
+                        && known.values().stream()
+                                .filter(other -> own.history()
+                                        .endOf(other.history().timeline())
+                                        .isEmpty())
+                                .anyMatch(other ->
+                                        other.begun() != null && other.begun().isAfter(begun)));
+    }
+
+    /** Returns null for a damaged file. The server writes the file when the timeline begins. */
+    private static Timelines.@Nullable Known history(TimelineId timeline, Path file) throws IOException {
+        if (!Files.isRegularFile(file) || Files.size(file) > TimelineHistory.MAX_BYTES) {
+            return null;
+        }
+        try {
+            TimelineHistory history =
+                    TimelineHistory.parse(timeline, Files.readString(file, StandardCharsets.ISO_8859_1));
+            return history.ancestors().isEmpty()
+                    ? null
+                    : new Timelines.Known(
+                            history, Files.getLastModifiedTime(file).toInstant());
+        } catch (IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+
+    private void addSegments(WalListing listing, Set<TimelineId> foreign) {
+        Predicate<WalSegmentName> lacking = segment -> foreign.contains(segment.timeline()) || !isStored(segment);
+        Predicate<WalSegmentName> usable =
+                segment -> request.mayReplayOldClustersWal() && !foreign.contains(segment.timeline());
+        listing.segments().forEach((segment, file) -> {
+            if (lacking.test(segment)) {
+                keep(listing, file);
+                if (usable.test(segment)) {
+                    found.segments().putIfAbsent(segment, file);
+                }
+            }
+        });
+        listing.partials().forEach((segment, file) -> {
+            keep(listing, file);
+            if (usable.test(segment) && isLeftInside(segment)) {
+                found.companions().putIfAbsent(new WalFileName.Partial(segment), file);
+            } else if (usable.test(segment) && lacking.test(segment)) {
+                // pg_receivewal gives this name to the segment that it is writing.
+                found.segments().putIfAbsent(segment, file);
+            }
+        });
+        listing.unreadable().forEach((segment, file) -> {
+            if (lacking.test(segment) && !listing.source().isUnfinished()) {
+                keep(listing, file);
+                if (usable.test(segment) && listing.source().age() != WalSource.Age.EARLIER) {
+                    found.unreadable().putIfAbsent(segment, file);
+                    if (listing.isEncrypted()) {
+                        found.encrypted();
+                    }
+                }
+            }
+        });
+    }
+
+    private void keep(WalListing listing, Path file) {
+        if (listing.source().age() == WalSource.Age.PRESENT) {
+            found.onlyHere().add(file);
+        }
+    }
+
+    /** WAL that has expired is not needed any more either. */
+    private boolean isStored(WalSegmentName segment) {
+        SegmentRuns runs = stored.wal().get(segment.timeline());
+        return (runs != null && runs.runOf(segment).isPresent())
+                || stored.expiredWal().isRemoved(segment);
+    }
+
+    /** Returns whether another timeline branches off within a segment. That one's first segment has a copy of the part before. */
+    private boolean isLeftInside(WalSegmentName segment) {
+        return known.values().stream()
+                .flatMap(one -> one.history().endOf(segment.timeline()).stream())
+                .anyMatch(end -> !end.isBefore(segment.start(size)) && end.isBefore(segment.end(size)));
+    }
+
+    private List<Unproven> unproven(WalListing listing, Set<TimelineId> foreign) throws IOException {
+        Map<TimelineId, WalSegmentName> last = new HashMap<>();
+        listing.segments().forEach((segment, file) -> {
+            if (!foreign.contains(segment.timeline()) && isStored(segment) && !listing.isArchived(file)) {
+                last.put(segment.timeline(), segment);
+            }
+        });
+        List<Unproven> unproven = new ArrayList<>();
+        for (WalSegmentName segment : last.values()) {
+            AtomicReference<@Nullable Fingerprint> record = new AtomicReference<>();
+            WalFiles.read(
+                    segment,
+                    List.of(requireNonNull(listing.segments().get(segment))),
+                    TimelineHistory.assumed(segment.timeline()),
+                    one -> record.set(Fingerprint.of(one)));
+            Fingerprint print = record.get();
+            // If the repository has both contents, the plan asks for the branch.
+            if (print != null && !stored.rivals().segments().containsKey(segment)) {
+                unproven.add(new Unproven(listing, segment, print));
+            }
+        }
+        return unproven;
+    }
+
+    /** A server that was set back, as by a snapshot, writes other WAL under names that are archived already. */
+    private Mono<Void> compare(Unproven one) {
+        Set<Boolean> matches = new HashSet<>();
+        return new SegmentRecords(
+                        one.segment(),
+                        size,
+                        TimelineHistory.assumed(one.segment().timeline()),
+                        WalReader.MAIN_DATA_BYTES)
+                .read(
+                        repository
+                                .objects()
+                                .file(ObjectNames.segment(stored.system(), one.segment()), size.bytes(), facts -> {}),
+                        record -> matches.add(Fingerprint.of(record).equals(one.last())))
+                .then(Mono.fromSupplier(() -> matches.equals(Set.of(false))))
+                // Other checks report a segment that the repository cannot deliver.
+                .onErrorReturn(SourceLost::isWhy, false)
+                .filter(differs -> differs)
+                .publishOn(files)
+                .doOnNext(differs -> {
+                    one.listing().segments().values().stream()
+                            .filter(file -> !one.listing().isArchived(file))
+                            .forEach(file -> keep(one.listing(), file));
+                    conflict(
+                            requireNonNull(one.listing().segments().get(one.segment())),
+                            "the server was set back, or two servers wrote the same timeline");
+                })
+                .then();
+    }
+
+    private void conflict(Path file, String cause) {
+        if (request.mayReplayOldClustersWal()) {
+            throw new RefusedForSafety(
+                    "'" + file + "' differs from the file of this name in repository \"" + repository.name() + "\": "
+                            + cause + ", so the old cluster has commits that do not continue the archive",
+                    "to keep these commits, start the old server and save its data. "
+                            + OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has");
+        }
+    }
+
+    private void addLastUse(TimelineId timeline) throws IOException {
+        List<WalSegmentName> newestFirst = found.segments().descendingKeySet().stream()
+                .filter(segment -> segment.timeline().equals(timeline))
+                .toList();
+        AtomicReference<@Nullable Instant> commit = new AtomicReference<>();
+        List<Path> read = new ArrayList<>();
+        for (WalSegmentName segment : newestFirst) {
+            // The last record may end in the segment that was read before.
+            read.add(0, requireNonNull(found.segments().get(segment)));
+            WalFiles.read(
+                    segment, read.subList(0, Math.min(2, read.size())), TimelineHistory.assumed(timeline), record -> {
+                        if (MainData.of(record) instanceof XactData.Commit one) {
+                            commit.set(one.completion().time());
+                        }
+                    });
+            if (commit.get() != null) {
+                break;
+            }
+        }
+        found.used(
+                timeline, Files.getLastModifiedTime(read.get(read.size() - 1)).toInstant(), commit.get());
+    }
+}

@@ -1,0 +1,349 @@
+package io.tidemark.pipeline.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.restore.RestoreRequest.Onto;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.server.ServerSetting;
+import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.ProvidedWal;
+import io.tidemark.pipeline.wal.WalFileName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The WAL that only the old cluster has. Both ways to replace a cluster must treat it alike. */
+@ParameterizedClass
+@EnumSource(
+        value = Onto.class,
+        names = {"STOPPED_CLUSTER", "RENAMED_CLUSTER"})
+final class OldWalTest {
+    private static final Instant TWO = Instant.parse("2026-11-27T02:00:00Z");
+    private static final OldCluster WITHOUT = new OldCluster(null, Set.of(OldCluster.Consent.WITHOUT_OLD_WAL));
+    private static final String FIRST = "000000010000000000000001";
+    private static final String SECOND = "000000010000000000000002";
+    private static final String THIRD = "000000010000000000000003";
+
+    private final LoggedCluster cluster = new LoggedCluster();
+    private final MadeWal wal = cluster.wal();
+    private final Onto onto;
+
+    @TempDir
+    private Path scratch;
+
+    private Path data;
+
+    OldWalTest(Onto onto) {
+        this.onto = onto;
+    }
+
+    @BeforeEach
+    void crashedCluster() throws IOException {
+        scratch = scratch.toRealPath();
+        data = scratch.resolve("data");
+        Files.createDirectories(data.resolve("pg_wal/archive_status"));
+        PresentCluster.control(data, LoggedCluster.SYSTEM, PresentCluster.IN_PRODUCTION);
+        cluster.backup("20261127T020000Z-0a1b2c", TWO);
+        wal.commit(700, TWO.plusSeconds(10));
+        wal.switched();
+    }
+
+    @AfterEach
+    void wipe() {
+        cluster.close();
+    }
+
+    @Test
+    void timelineThatWasNeverArchived_isFollowed_andItsFilesWaitToBeArchived() throws IOException {
+        promoteAndCommit(TWO.plusSeconds(7200));
+
+        RestorePlan plan = plan(request());
+        Running.run(plan);
+
+        assertThat(plan.settings()).contains(new ServerSetting("recovery_target_timeline", "2"));
+        assertThat(plan.through()).contains(FIRST);
+        assertThat(data.resolve("pg_wal/00000002.history")).exists();
+        assertThat(data.resolve("pg_wal/000000020000000000000002")).exists();
+        assertThat(data.resolve("pg_wal/archive_status/00000002.history.ready")).exists();
+        assertThat(ProvidedWal.has(data, new WalFileName.History(Wal.timeline(2))))
+                .isTrue();
+    }
+
+    @Test
+    void timelineOfTheSameNumberInTheRepository_isRefused_andKeptIfTheUserInsists() throws IOException {
+        promoteAndCommit(TWO.plusSeconds(7200));
+        cluster.repository().history(2, "1\t0/1000F0\ta trial\n");
+
+        assertRefused(request(), "00000002.history' differs");
+        Running.run(plan(request().withOld(WITHOUT).withTimeline(Wal.timeline(1))));
+
+        assertThat(data.resolve("pg_wal/00000002.history")).doesNotExist();
+        assertThat(everywhere()).contains("00000002.history", "000000020000000000000002");
+    }
+
+    @Test
+    void commitsAfterAnotherServerWasPromoted_areNotDroppedWithoutAQuestion() throws IOException {
+        cluster.repository().history(2, "1\t0/200000\tpromoted\n");
+        wal.commit(701, TestRepository.ARCHIVED.plusSeconds(60));
+        leave(1);
+
+        assertRefused(request(), "in use at the same time");
+        Running.run(plan(request().withTimeline(Wal.timeline(1))));
+
+        assertThat(data.resolve("pg_wal").resolve(SECOND)).exists();
+    }
+
+    @Test
+    void damagedByte_isRefused_unlessTheTargetComesBeforeIt() throws IOException {
+        Lsn sound = wal.commit(701, TWO.plusSeconds(20));
+        Lsn damaged = wal.commit(702, TWO.plusSeconds(30));
+        wal.record(10, 0x30, 703, new byte[20_000]);
+        wal.commit(703, TWO.plusSeconds(40));
+        leave(1);
+        Path segment = data.resolve("pg_wal").resolve(SECOND);
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[(int) (damaged.value() % bytes.length) + 30] ^= 1;
+        Files.write(segment, bytes);
+
+        assertRefused(request(), "is damaged");
+        assertRefused(request().withTarget(new RecoveryTarget.Time(TWO.plusSeconds(35))), "");
+        assertThat(plan(request().withTarget(new RecoveryTarget.Position(sound)))
+                        .old()
+                        .wal()
+                        .files())
+                .hasSize(1);
+    }
+
+    @Test
+    void segmentWhoseFirstPageIsDamaged_isNotTakenForAnUnusedOne() throws IOException {
+        wal.record(10, 0x30, 701, new byte[20_000]);
+        wal.commit(701, TWO.plusSeconds(20));
+        leave(1);
+        Path segment = data.resolve("pg_wal").resolve(SECOND);
+        byte[] bytes = Files.readAllBytes(segment);
+        Arrays.fill(bytes, 0, 512, (byte) 0);
+        Files.write(segment, bytes);
+
+        assertRefused(request(), SECOND + "' may hold the last commits");
+    }
+
+    @Test
+    void gapBetweenTheArchiveAndTheOldWal_isRefused() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        wal.switched();
+        wal.commit(702, TWO.plusSeconds(30));
+        leave(1);
+        Files.delete(data.resolve("pg_wal").resolve(SECOND));
+
+        assertRefused(request(), "missing on the way to the target: WAL " + SECOND);
+    }
+
+    @Test
+    void serverThatWasSetBack_isRefused_althoughTheRepositoryHasItsSegmentsByName() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        leave(2);
+        try (LoggedCluster other = new LoggedCluster()) {
+            other.wal().switched();
+            other.wal().commit(999, TWO.plusSeconds(99));
+            SortedMap<WalSegmentName, byte[]> segments = other.segments();
+            Files.write(data.resolve("pg_wal").resolve(SECOND), segments.get(segments.lastKey()));
+        }
+
+        assertRefused(request(), "the server was set back");
+        Running.run(plan(request().withOld(WITHOUT)));
+
+        assertThat(everywhere()).contains(SECOND);
+    }
+
+    @Test
+    void targets_areLookedUpInTheOldWalToo() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        wal.abort(702, TWO.plusSeconds(30));
+        Lsn last = wal.commit(703, TWO.plusSeconds(40));
+        leave(1);
+
+        assertThat(plan(request().withTarget(new RecoveryTarget.Transaction(701)))
+                        .old()
+                        .wal()
+                        .files())
+                .hasSize(1);
+        assertRefused(request().withTarget(new RecoveryTarget.Transaction(702)), "rolled back");
+        assertRefused(request().withTarget(new RecoveryTarget.Name("never made")), "is not in the archived WAL");
+        assertRefused(request().withTarget(new RecoveryTarget.Position(last.plus(4096))), "not reached");
+    }
+
+    @Test
+    void secondTryWithALaterTarget_findsTheSegmentThatTheFirstRecoveryHasRemoved() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        wal.commit(702, TWO.plusSeconds(30));
+        leave(1);
+        Running.run(plan(request().withTarget(new RecoveryTarget.Transaction(701))));
+        Files.delete(data.resolve("pg_wal").resolve(SECOND));
+        PresentCluster.control(data, LoggedCluster.SYSTEM, PresentCluster.IN_PRODUCTION);
+
+        RestorePlan second = plan(request().withTarget(new RecoveryTarget.Transaction(702)));
+
+        assertThat(second.old().wal().toString()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void walOnADiskOfItsOwn_isReplayed_andStaysOnThatDisk() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        leave(1);
+        Path disk = Files.move(data.resolve("pg_wal"), scratch.resolve("disk"));
+        Files.createSymbolicLink(data.resolve("pg_wal"), disk);
+
+        Running.run(plan(request()));
+
+        assertThat(data.resolve("pg_wal").toRealPath()).isEqualTo(disk);
+        assertThat(disk.resolve(SECOND)).exists();
+    }
+
+    @Test
+    void walDiskThatIsNotMounted_isRefused() throws IOException {
+        leave(1);
+        Files.move(data.resolve("pg_wal"), scratch.resolve("elsewhere"));
+        Files.createSymbolicLink(data.resolve("pg_wal"), scratch.resolve("disk"));
+
+        assertRefused(request(), "the last commits may be only on that disk");
+        Running.run(plan(request().withOld(WITHOUT)));
+
+        assertThat(data.resolve("pg_wal/archive_status")).isDirectory();
+    }
+
+    @Test
+    void plainWalDirectory_canBeSentToAnotherDisk() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        wal.switched();
+        wal.commit(702, TWO.plusSeconds(30));
+        leave(1);
+        Path disk = scratch.resolve("disk");
+
+        Running.run(plan(request(Map.of(Path.of("pg_wal"), disk))));
+
+        assertThat(data.resolve("pg_wal").toRealPath()).isEqualTo(disk);
+        assertThat(disk.resolve(THIRD)).exists();
+        assertThat(disk.resolve("archive_status/" + SECOND + ".ready")).exists();
+        assertThat(disk.resolve("archive_status/" + THIRD + ".ready")).doesNotExist();
+    }
+
+    @Test
+    void walDiskThatHasOutlivedTheDataDirectory_isReplayed() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        leave(1);
+        Path disk = Files.move(data.resolve("pg_wal"), scratch.resolve("disk"));
+        ScratchDirectory.delete(data);
+        Path copy = scratch.resolve("copy");
+
+        Running.run(plan(RestoreRequest.latest(copy).withOld(new OldCluster(disk, Set.of()))));
+        Running.run(plan(request(Map.of(Path.of("pg_wal"), disk))));
+
+        assertThat(copy.resolve("pg_wal").resolve(SECOND)).hasSameBinaryContentAs(disk.resolve(SECOND));
+        assertThat(data.resolve("pg_wal").toRealPath()).isEqualTo(disk);
+        assertThat(disk.resolve("old-20261127T080000Z").resolve(SECOND)).exists();
+    }
+
+    @Test
+    void namedDirectoryWithoutWal_isRefused() throws IOException {
+        leave(1);
+        Path empty = Files.createDirectory(scratch.resolve("not mounted"));
+
+        assertRefused(request().withOld(new OldCluster(empty, Set.of())), "has no WAL of the cluster");
+    }
+
+    @Test
+    void walOfPgTde_isNotLeftOutWithoutAWord() throws IOException {
+        leave(1);
+        Files.write(data.resolve("pg_wal").resolve(SECOND), RandomContent.random(1 << 20, 3));
+        Files.createDirectory(data.resolve("pg_tde"));
+        Files.write(data.resolve("pg_tde/wal_keys"), new byte[320]);
+
+        assertRefused(request(), "pg_tde encrypts");
+    }
+
+    @Test
+    void walThatWasWrittenAfterThePlan_stopsTheRestore() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        leave(1);
+        RestorePlan plan = plan(request());
+        Files.copy(
+                data.resolve("pg_wal").resolve(SECOND), data.resolve("pg_wal").resolve(THIRD));
+
+        assertThatThrownBy(() -> Running.run(plan)).hasMessageContaining("changed since the plan was made");
+        assertThat(data.resolve("global/pg_control")).exists();
+    }
+
+    @Test
+    void dropThatOnlyTheOldWalHas_keepsASearchOfTheArchiveFromTakingAnOlderOne() throws IOException {
+        wal.dropTable(701, TWO.plusSeconds(20), 5, 16430, 16430);
+        leave(1);
+
+        assertThatThrownBy(() -> plan(request()).requireNoLaterDrop().block()).hasMessageContaining("transaction 701");
+    }
+
+    /** Begins timeline 2 with the second segment, and archives nothing of it. */
+    private void promoteAndCommit(Instant time) throws IOException {
+        wal.timeline(2);
+        wal.commit(701, time);
+        leave(1);
+        Files.move(data.resolve("pg_wal").resolve(SECOND), data.resolve("pg_wal/000000020000000000000002"));
+        Path history = Files.writeString(data.resolve("pg_wal/00000002.history"), "1\t0/200000\tpromoted\n");
+        Files.setLastModifiedTime(history, FileTime.from(time.minusSeconds(1)));
+    }
+
+    /** Archives the first segments, and leaves the others in {@code pg_wal}. */
+    private void leave(int archived) throws IOException {
+        int number = 0;
+        for (Map.Entry<WalSegmentName, byte[]> segment : cluster.segments().entrySet()) {
+            if (number++ < archived) {
+                cluster.archive(segment.getKey(), segment.getValue());
+            } else {
+                Files.write(data.resolve("pg_wal").resolve(segment.getKey().toString()), segment.getValue());
+            }
+        }
+    }
+
+    private RestoreRequest request() {
+        return request(Map.of());
+    }
+
+    private RestoreRequest request(Map<Path, Path> locations) {
+        return PresentCluster.sameCluster(data, locations).withOnto(onto);
+    }
+
+    private RestorePlan plan(RestoreRequest request) {
+        return Running.plan(cluster.repository(), request);
+    }
+
+    private void assertRefused(RestoreRequest request, String why) {
+        assertThatThrownBy(() -> plan(request))
+                .isInstanceOf(TidemarkException.class)
+                .hasMessageContaining(why);
+    }
+
+    /** Returns the names of all files, in the restored directory and beside it. */
+    private List<String> everywhere() throws IOException {
+        try (Stream<Path> files = Files.walk(scratch)) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        }
+    }
+}
