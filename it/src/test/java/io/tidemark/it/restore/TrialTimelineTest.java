@@ -53,6 +53,8 @@ final class TrialTimelineTest {
             assertThat(asked.exit()).as(asked.said()).isEqualTo(8);
             assertThat(asked.said()).contains("--timeline 1", "--timeline 2", "timeline --abandon");
             assertThat(dryRun(cluster, "--before", "drop table journal").said()).contains("timeline --abandon");
+            assertThat(dryRun(cluster, "--xid", ledger.last().xid()).output())
+                    .contains("1, the one that has the transaction");
             Programs.Outcome check = cluster.product()
                     .run("check", "--set", "cluster.prod.connection=" + cluster.connection(production));
             assertThat(check.exit()).isNotZero();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -148,5 +149,55 @@ final class DroppedNamesTest {
             events.add(event.get("event").getAsString() + " " + String.join(" ", names));
         }
         return events;
+    }
+
+    /** VACUUM FULL gives other files to the catalogs that have the names, so that their WAL records look like any others. */
+    @Test
+    void namesAreKnown_afterVacuumFullOfAllCatalogs_andASchemaIsToldFromItsTables() throws SQLException {
+        try (Cluster cluster = Cluster.of(environment)) {
+            cluster.initRepositories();
+            PostgresServer server = cluster.newServer(Map.of(), "--wal-segsize=1");
+            server.start();
+            String dropOfSchema;
+            try (Connection session = server.connect()) {
+                before(session);
+                cluster.backup(server);
+                run(session, "VACUUM FULL", "CREATE TABLE young (id integer)", "DROP TABLE young");
+                run(session, "ALTER TABLE shop.items RENAME TO renamed", "TRUNCATE shop.renamed", "VACUUM FULL");
+                cluster.backup(server);
+                run(
+                        session,
+                        "CREATE SCHEMA app",
+                        "CREATE TABLE app.a (id integer)",
+                        "BEGIN",
+                        "DROP SCHEMA app CASCADE");
+                dropOfSchema = Cluster.text(session, "SELECT pg_current_xact_id()");
+                run(session, "COMMIT", "CREATE SCHEMA app", "CREATE TABLE app.b (id integer)");
+                run(session, "BEGIN", "GRANT USAGE ON SCHEMA app TO PUBLIC", "DROP TABLE app.b", "COMMIT");
+                run(session, "ALTER DATABASE crm RENAME TO sales", "DROP DATABASE sales");
+                Cluster.archiveEverything(session);
+            }
+            cluster.destroy(server);
+
+            String json = cluster.run("wal", "find", "--dropped", "--count", "50", "--json")
+                    .output();
+            String plan = cluster.run(
+                            "restore",
+                            "--dry-run",
+                            "--to",
+                            cluster.newDirectory("copy").toString(),
+                            "--before",
+                            "drop schema app cascade")
+                    .output();
+
+            assertThat(events(json))
+                    .containsExactly(
+                            "drop postgres.public.young",
+                            "truncate postgres.shop.renamed",
+                            "drop postgres.app.a",
+                            "drop postgres.app.b",
+                            "drop-database sales");
+            assertThat(plan).contains("transaction " + dropOfSchema).doesNotContain("app.b");
+        }
     }
 }

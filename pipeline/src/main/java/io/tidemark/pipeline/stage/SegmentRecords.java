@@ -9,6 +9,7 @@ import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.WalRecord;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -38,9 +39,14 @@ public final class SegmentRecords {
      * @return where the records have ended too early, and why; empty if all records of the segment were read
      */
     public Mono<WalEnd> read(Flux<ByteBuf> content, Consumer<WalRecord> records) {
+        return read(content, records, file -> false);
+    }
+
+    /** @param movedCatalogs as for {@link WalReader} */
+    public Mono<WalEnd> read(Flux<ByteBuf> content, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return Mono.defer(() -> {
             Own own = new Own(segment.end(size), records);
-            WalReader reader = new WalReader(segment, history, mainDataLimit, own);
+            WalReader reader = new WalReader(segment, history, mainDataLimit, own, movedCatalogs);
             return Buffers.used(content, buffer -> reader.feed(buffer.nioBuffer()))
                     .takeUntil(fed -> own.passed || reader.end().isPresent())
                     .then(Mono.defer(() -> own.passed ? Mono.empty() : ended(reader.finish())));

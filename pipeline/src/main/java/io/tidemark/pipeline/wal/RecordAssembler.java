@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.wal;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.engine.operation.BackupOperation.Wish;
 import io.tidemark.pipeline.wal.SelectiveReading.Wanted;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -160,17 +162,20 @@ final class RecordAssembler implements RecordTaker {
                 || parts.blockDataBytes() > MOST_BLOCK_BYTES) {
             return false;
         }
-        return isNaming((int) blocks.get(0).relation().relation());
+        // pg_database may have any file, but it is always among the few tables that all databases share.
+        RelFileLocator file = blocks.get(0).relation();
+        return isNaming((int) file.relation())
+                || file.database() == 0 && header.resourceManager() == RmgrId.HEAP.number();
     }
 
     /**
      * Whether a file belongs to {@code pg_class}, {@code pg_database} or {@code pg_namespace}, or to one of their indexes by
      * OID, name or file. After VACUUM FULL these have other files.
      */
-    private static boolean isNaming(int file) {
+    private boolean isNaming(int file) {
         return switch (file) {
             case 1259, 2662, 2663, 3455, 1262, 2671, 2672, 2615, 2684, 2685 -> true;
-            default -> false;
+            default -> reading.isMovedCatalog(Integer.toUnsignedLong(file));
         };
     }
 

@@ -40,6 +40,7 @@ public record RmgrId(int number) {
     public static final RmgrId XACT = new RmgrId(1);
     public static final RmgrId DATABASE = new RmgrId(4);
     public static final RmgrId TABLESPACE = new RmgrId(5);
+    public static final RmgrId RELATION_MAP = new RmgrId(7);
     public static final RmgrId STANDBY = new RmgrId(8);
     public static final RmgrId HEAP = new RmgrId(10);
     public static final RmgrId BTREE = new RmgrId(11);

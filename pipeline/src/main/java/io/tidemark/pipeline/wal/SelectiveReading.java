@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.wal;
 
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Reads records and says how much it needs of each. Records that it does not need are not parsed, but their CRCs are still
@@ -15,8 +16,13 @@ public interface SelectiveReading {
     }
 
     /** Returns a reading that takes every record as a whole. */
-    static SelectiveReading of(Consumer<WalRecord> records) {
+    static SelectiveReading of(Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SelectiveReading() {
+            @Override
+            public boolean isMovedCatalog(long file) {
+                return movedCatalogs.test(file);
+            }
+
             @Override
             public Wanted wants(int resourceManager, int operation) {
                 return Wanted.ALL;
@@ -33,6 +39,11 @@ public interface SelectiveReading {
             @Override
             public void goesOn(int resourceManager, int operation) {}
         };
+    }
+
+    /** Whether a file belongs to a catalog with names of objects, although it does not have that catalog's first number. */
+    default boolean isMovedCatalog(long file) {
+        return false;
     }
 
     /** Called for each record as soon as its header is there. */

@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +41,21 @@ public final class WalReader {
      * @param records receives each record as soon as it is complete; {@link #feed} throws what it throws
      */
     public WalReader(WalSegmentName first, TimelineHistory history, int mainDataLimit, Consumer<WalRecord> records) {
+        this(first, history, mainDataLimit, records, file -> false);
+    }
+
+    /** @param movedCatalogs further files whose records keep their {@linkplain WalRecord#blockBytes block bytes} */
+    public WalReader(
+            WalSegmentName first,
+            TimelineHistory history,
+            int mainDataLimit,
+            Consumer<WalRecord> records,
+            LongPredicate movedCatalogs) {
         this.pages = new PageSequence(first, history);
         this.records = new RecordSequence(
                 RecordSequence.Damage.ENDS_THE_LOG,
                 pages::segmentStartFrom,
-                new RecordAssembler(history, mainDataLimit, SelectiveReading.of(records)));
+                new RecordAssembler(history, mainDataLimit, SelectiveReading.of(records, movedCatalogs)));
     }
 
     /** Uses {@link #MAIN_DATA_BYTES} as the limit. */

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -276,12 +277,18 @@ public final class ArchivedLog {
      * @return where and why the records end too early; empty if they do not
      */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records) {
+        return records(segment, records, file -> false);
+    }
+
+    /** @param movedCatalogs as for {@link WalReader} */
+    public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SegmentRecords(segment, size, TimelineHistory.assumed(segment.timeline()), WalReader.MAIN_DATA_BYTES)
                 .read(
                         file(segment)
                                 .concatWith(file(segment.next(size))
                                         .onErrorResume(ObjectMissing.class, missing -> Flux.empty())),
-                        records);
+                        records,
+                        movedCatalogs);
     }
 
     private Mono<LogFacts> passedOver() {

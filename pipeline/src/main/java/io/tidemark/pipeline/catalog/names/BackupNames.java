@@ -18,6 +18,8 @@ import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.HeapPage;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.wal.heap.RelationKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +42,7 @@ final class BackupNames {
      *
      * <p>Source: PostgreSQL 17, access/transam.h.
      */
-    private static final long FIRST_OF_USERS = 16_384;
+    static final long FIRST_OF_USERS = 16_384;
 
     private static final int DATABASES_AT_ONCE = 4;
     private static final String GLOBAL = "global";
@@ -99,22 +101,37 @@ final class BackupNames {
         if (map == null) {
             return Mono.just(List.of());
         }
-        if (directory.equals(GLOBAL)) {
-            return text.bytes(map)
-                    .flatMap(
-                            bytes -> rows(text, directory, NamingCatalog.DATABASE, file(NamingCatalog.DATABASE, bytes)))
-                    .map(rows -> changes(NamingCatalog.DATABASE, 0, rows));
-        }
-        long database = Long.parseLong(FilePath.parse(directory).name());
+        long database = directory.equals(GLOBAL)
+                ? 0
+                : Long.parseLong(FilePath.parse(directory).name());
         return text.bytes(map)
-                .flatMap(bytes -> rows(text, directory, NamingCatalog.RELATION, file(NamingCatalog.RELATION, bytes)))
+                .flatMap(bytes -> (database == 0 ? databases(text, bytes) : relations(text, directory, database, bytes))
+                        .doOnNext(all -> all.addAll(mapped(database, bytes))));
+    }
+
+    private Mono<List<CatalogChange>> databases(StoredText text, byte[] map) {
+        return rows(text, GLOBAL, NamingCatalog.DATABASE, file(NamingCatalog.DATABASE, map))
+                .map(rows -> changes(NamingCatalog.DATABASE, 0, rows));
+    }
+
+    private Mono<List<CatalogChange>> relations(StoredText text, String directory, long database, byte[] map) {
+        return rows(text, directory, NamingCatalog.RELATION, file(NamingCatalog.RELATION, map))
                 .flatMap(relations -> rows(text, directory, NamingCatalog.SCHEMA, fileOfSchemas(relations))
                         .map(schemas -> {
                             List<CatalogChange> all = changes(NamingCatalog.SCHEMA, database, schemas);
-                            relations.keySet().removeIf(oid -> oid < FIRST_OF_USERS);
+                            relations.keySet().removeIf(oid -> oid < FIRST_OF_USERS && !NamingCatalog.SCHEMA.has(oid));
                             all.addAll(changes(NamingCatalog.RELATION, database, relations));
                             return all;
                         }));
+    }
+
+    /** Returns a row for each catalog in the relation map, so that {@link CatalogFiles} knows its file. */
+    private static List<CatalogChange> mapped(long database, byte[] map) {
+        return NamingCatalog.filesIn(ByteBuffer.wrap(map)).entrySet().stream()
+                .map(one -> new CatalogRow(
+                        one.getKey(), "", new CatalogRow.Relation(0, RelationKind.OTHER, 0, one.getValue(), 0)))
+                .map(row -> new CatalogChange(NamingCatalog.RELATION, database, row))
+                .toList();
     }
 
     private static long file(NamingCatalog catalog, byte[] map) {

@@ -10,15 +10,22 @@ import io.tidemark.pipeline.catalog.holdings.WholeBackups;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.wal.WalEnd;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
+import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.pipeline.wal.log.LogInspector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -30,14 +37,6 @@ import reactor.core.scheduler.Scheduler;
  * from the backup before the transaction, and from the log since that backup. WAL that is missing in the archive is skipped.
  */
 public final class DropSearch {
-    private static final List<LogFacts.Part> CUT =
-            List.of(LogFacts.Part.NAMES, LogFacts.Part.REMOVALS, LogFacts.Part.DATABASE_REMOVALS);
-
-    private static final LogQuestion NAMES_OR_REMOVALS = facts -> !facts.names().isEmpty()
-            || !facts.removals().isEmpty()
-            || !facts.databaseRemovals().isEmpty()
-            || CUT.stream().anyMatch(facts::isCut);
-
     private final ArchivedLog log;
     private final SealedObjects objects;
     private final KeptNames kept;
@@ -120,42 +119,56 @@ public final class DropSearch {
     private Flux<RemovedObjects> in(List<LogSpan> way, Stretch stretch, WantedName wanted) {
         Header backup = stretch.backup();
         List<LogSpan> spans = between(way, backup == null ? stretch.from() : backup.redo(), stretch.end());
-        return log.search(spans, LogSpan.Order.OLDEST_FIRST, NAMES_OR_REMOVALS)
-                .transform(inTurn(this::whole, 1))
-                .collectList()
-                .filter(found -> found.stream()
-                        .anyMatch(one -> !one.facts().removals().isEmpty()
-                                || !one.facts().databaseRemovals().isEmpty()))
-                .flatMapMany(found -> names(backup)
-                        .flatMapMany(names -> new Replay(log, names, stretch.from(), stretch.end()).newestFirst(found)))
-                .mapNotNull(removed -> fitting(removed, wanted));
-    }
-
-    /**
-     * Reads the segment if its facts are incomplete. That is the case if a record continues in the next segment, or if a
-     * transaction dropped thousands of tables.
-     */
-    private Mono<SegmentLog> whole(SegmentLog found) {
-        if (CUT.stream().noneMatch(found.facts()::isCut)) {
-            return Mono.just(found);
-        }
-        return Mono.defer(() -> {
-            LogInspector inspector = LogInspector.ofEverything();
-            return log.records(found.segment(), inspector::accept)
-                    .then(Mono.fromSupplier(
-                            () -> new SegmentLog(found.segment(), found.archived(), inspector.facts(List.of()))));
+        CatalogLog catalogs = new CatalogLog(wal(spans));
+        return catalogs.stored().flatMapMany(stored -> {
+            Optional<WalSegmentName> last = stored.stream()
+                    .filter(Inspected::removes)
+                    .map(Inspected::segment)
+                    .reduce((older, newer) -> newer);
+            if (last.isEmpty()) {
+                return Flux.empty();
+            }
+            KnownNames names = new KnownNames();
+            CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
+            return rows(backup)
+                    .doOnNext(row -> {
+                        names.add(row);
+                        files.addStored(row);
+                    })
+                    .then(Mono.defer(
+                            () -> catalogs.completed(stored, files, segment -> segment.compareTo(last.get()) <= 0)))
+                    .flatMapMany(new Replay(log, names, stretch.from(), stretch.end())::newestFirst)
+                    .mapNotNull(removed -> fitting(removed, wanted))
+                    .transform(inTurn(removed -> wanted.what() == WantedName.What.SCHEMA
+                            ? new SchemaDrop(log, files, removed)
+                                    .confirmed(between(
+                                            spans, Lsn.INVALID, removed.lsn().plus(1)))
+                            : Mono.just(removed)));
         });
     }
 
-    /** Returns the names in the backup. Without them the search still works with the names in the log. */
-    private Mono<KnownNames> names(@Nullable Header backup) {
-        KnownNames names = new KnownNames();
-        return backup == null
-                ? Mono.just(names)
-                : kept.of(backup)
-                        .doOnNext(all -> all.forEach(names::add))
-                        .onErrorResume(IntegrityFailed.class, damaged -> Mono.empty())
-                        .thenReturn(names);
+    private CatalogLog.Wal wal(List<LogSpan> spans) {
+        return new CatalogLog.Wal() {
+            @Override
+            public Flux<Inspected> search(LogQuestion question) {
+                return log.search(spans, LogSpan.Order.OLDEST_FIRST, question)
+                        .map(found -> new Inspected(found.segment(), found.facts()));
+            }
+
+            @Override
+            public Mono<WalEnd> records(
+                    WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
+                return log.records(segment, records, movedCatalogs);
+            }
+        };
+    }
+
+    /** Emits the rows with names in the backup. Without them the search still works with the names in the log. */
+    private Flux<CatalogChange> rows(@Nullable Header backup) {
+        return Mono.justOrEmpty(backup)
+                .flatMap(kept::of)
+                .onErrorComplete(IntegrityFailed.class)
+                .flatMapIterable(rows -> rows);
     }
 
     private List<LogSpan> between(List<LogSpan> way, Lsn from, Lsn end) {

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Stores the names that a backup contains in {@code index/names/SYSTEM/LABEL}, because reading them from the backup takes a
+ * Stores the names that a backup contains in {@code index/names/SYSTEM/LABEL.2}, because reading them from the backup takes a
  * pass over its manifest. This is a cache: it may be deleted, and failures to write are ignored.
  */
 final class KeptNames {
@@ -43,7 +43,7 @@ final class KeptNames {
 
     /** Returns the stored names, or reads them from the backup. */
     Mono<List<CatalogChange>> of(Header backup) {
-        ObjectName name = ObjectNames.index("names/" + system + "/" + backup.label());
+        ObjectName name = ObjectNames.index("names/" + system + "/" + backup.label() + ".2");
         return objects.smallFile(name, MOST_BYTES, facts -> {})
                 .map(KeptNames::read)
                 .onErrorResume(KeptNames::isNoAnswer, why -> Mono.empty())

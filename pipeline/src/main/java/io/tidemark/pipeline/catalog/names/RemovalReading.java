@@ -66,6 +66,7 @@ final class RemovalReading {
         long oid = owner.row().oid();
         Known now = names.relation(removal.database(), oid);
         if (now == null
+                || oid < BackupNames.FIRST_OF_USERS
                 || now.relation().rewrites() != 0
                 || now.relation().kind() != RelationKind.TABLE
                 || now.relation().tablespace() != owner.relation().tablespace()
@@ -92,6 +93,7 @@ final class RemovalReading {
                 known.row().oid(),
                 known.relation().kind(),
                 names.schema(removal.database(), known.relation().schema()),
-                known.row().name());
+                known.row().name(),
+                known.relation().schema());
     }
 }

@@ -9,13 +9,20 @@ import org.jspecify.annotations.Nullable;
  * @param oid unsigned
  * @param schema null for a database, or if it is not known
  * @param name null if it is not known
+ * @param schemaOid tells schemas apart that had the same name at different times; 0 if it is not known
  */
 public record RemovedObject(
         How how,
         long oid,
         RelationKind kind,
         @Nullable String schema,
-        @Nullable String name) {
+        @Nullable String name,
+        long schemaOid) {
+
+    /** For an object whose schema is not known. */
+    public RemovedObject(How how, long oid, RelationKind kind, @Nullable String schema, @Nullable String name) {
+        this(how, oid, kind, schema, name, 0);
+    }
 
     public enum How {
         DROPPED("dropped"),

@@ -4,7 +4,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.log.SegmentLog;
+import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
 import io.tidemark.pipeline.wal.heap.RelationKind;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class Replay {
     }
 
     /** @param segments the oldest first */
-    Flux<RemovedObjects> newestFirst(List<SegmentLog> segments) {
+    Flux<RemovedObjects> newestFirst(List<Inspected> segments) {
         return Flux.defer(() -> {
             List<Mono<RemovedObjects>> found = new ArrayList<>();
             segments.forEach(segment -> segment(segment, found));
@@ -46,7 +46,7 @@ final class Replay {
         });
     }
 
-    private void segment(SegmentLog segment, List<Mono<RemovedObjects>> found) {
+    private void segment(Inspected segment, List<Mono<RemovedObjects>> found) {
         LogFacts facts = segment.facts();
         List<RecordEffect> events = new ArrayList<>();
         facts.names().forEach(one -> events.add(new RecordEffect(one.lsn(), () -> names.add(one))));
@@ -62,7 +62,7 @@ final class Replay {
         return !lsn.isBefore(from) && lsn.isBefore(end);
     }
 
-    private void relations(SegmentLog segment, LogFacts.Removal removal, List<Mono<RemovedObjects>> found) {
+    private void relations(Inspected segment, LogFacts.Removal removal, List<Mono<RemovedObjects>> found) {
         List<RemovedObject> objects = isOwn(removal.lsn()) ? RemovalReading.of(names, removal) : List.of();
         if (!objects.isEmpty()) {
             found.add(Mono.just(new RemovedObjects(
@@ -76,7 +76,7 @@ final class Replay {
         }
     }
 
-    private void database(SegmentLog segment, LogFacts.DatabaseRemoval removal, List<Mono<RemovedObjects>> found) {
+    private void database(Inspected segment, LogFacts.DatabaseRemoval removal, List<Mono<RemovedObjects>> found) {
         // Without a transaction ID, the record removes the old directory of a database that was moved to another
         // tablespace.
         if (!isOwn(removal.lsn()) || removal.xid() == 0 || removal.xid() == lastDatabaseDrop) {

@@ -6,10 +6,10 @@ import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import java.util.Optional;
 
 /** A version of a row in a file of a backup. */
-record StoredRow(CatalogRow content, HeapRow.State state, long madeBy) {
+public record StoredRow(CatalogRow content, HeapRow.State state, long madeBy) {
 
     /** Returns empty for a version that was never valid. */
-    static Optional<StoredRow> of(HeapRow row, NamingCatalog catalog, int postgresMajor) {
+    public static Optional<StoredRow> of(HeapRow row, NamingCatalog catalog, int postgresMajor) {
         if (row.state() == HeapRow.State.NEVER_VALID) {
             return Optional.empty();
         }
@@ -20,7 +20,7 @@ record StoredRow(CatalogRow content, HeapRow.State state, long madeBy) {
     }
 
     /** Returns the newer version. Transaction IDs wrap around, so they are compared by their difference. */
-    StoredRow newer(StoredRow other) {
+    public StoredRow newer(StoredRow other) {
         if (state != other.state) {
             return state == HeapRow.State.VALID ? this : other;
         }

@@ -25,6 +25,8 @@ public record WantedName(
     public enum What {
         ANYTHING,
         RELATION,
+        /** The relations that were dropped together with their schema. */
+        SCHEMA,
         DATABASE
     }
 
@@ -57,15 +59,15 @@ public record WantedName(
     }
 
     /**
-     * Parses the name of a schema. The result matches everything in the schema.
+     * Parses the name of a schema. The result matches what was dropped together with the schema.
      *
      * @throws IllegalArgumentException naming the reason
      */
     public static WantedName ofSchema(String text, @Nullable String database) {
         List<String> parts = SqlIdentifiers.parse(text);
         return parts.size() == 2
-                ? new WantedName(What.RELATION, parts.get(0), parts.get(1), null)
-                : new WantedName(What.RELATION, database, single(text, "schema"), null);
+                ? new WantedName(What.SCHEMA, parts.get(0), parts.get(1), null)
+                : new WantedName(What.SCHEMA, database, single(text, "schema"), null);
     }
 
     private static String single(String text, String what) {

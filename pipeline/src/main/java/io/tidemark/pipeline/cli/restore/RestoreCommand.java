@@ -16,6 +16,7 @@ import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.keys.RootExpectation;
+import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.time.TimeReader;
@@ -62,6 +63,12 @@ public final class RestoreCommand implements Verb {
 
     @Option(names = "--dry-run", description = "Print the plan and write nothing.")
     boolean dryRun;
+
+    @Option(
+            names = "--allow-invalid-database",
+            description =
+                    "Restore to a target inside a DROP DATABASE, although that database can then only be dropped.")
+    boolean allowInvalidDatabase;
 
     @Option(names = "--yes", description = "With --before: restore without a question.")
     boolean yes;
@@ -114,12 +121,20 @@ public final class RestoreCommand implements Verb {
         return operation.opened(
                 request,
                 restore -> restore.plan()
+                        .doOnNext(this::requireValidDatabases)
                         .delayUntil(plan -> before == null
                                 ? Mono.empty()
                                 : plan.requireNoLaterDrop().subscribeOn(bench.files()))
                         .flatMap(plan -> dryRun
                                 ? Mono.<Void>fromRunnable(() -> show(bench, plan, before))
                                 : confirmed(bench, plan, before).then(carryOut(bench, restore, plan, before))));
+    }
+
+    /** At the end of the WAL, the origin itself has the invalid database, and the plan only notes it. */
+    private void requireValidDatabases(RestorePlan plan) {
+        if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
+            plan.draft().stop().requireValidDatabases();
+        }
     }
 
     /**

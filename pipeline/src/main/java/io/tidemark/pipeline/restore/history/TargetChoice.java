@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.history;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Chooses the timeline that holds the target, and the backup that recovery begins with: the newest backup on the way there that
@@ -161,7 +163,19 @@ public final class TargetChoice {
     private Choice ownTimeline() {
         Header backup = first(all(), "").backup();
         TimelinePath path = timelines.path(backup.timeline()).orElseThrow(() -> missingHistory(backup.timeline()));
-        return new Choice(backup, path, "the backup's own");
+        // If the timeline was left in the backup's last segment, only the next timeline has that segment.
+        return Stream.concat(Stream.of(path), all().stream())
+                .filter(one -> one.contains(
+                        new WalLocation(backup.timeline(), backup.stop().lsn())))
+                .filter(one -> backup.origin() == BackupOrigin.STOPPED
+                        || !timelines
+                                .reach(one, backup.redo())
+                                .end(timelines.size())
+                                .isBefore(backup.stop().lsn()))
+                .findFirst()
+                .filter(one -> !one.equals(path))
+                .map(later -> new Choice(backup, later, "which has the backup's last WAL"))
+                .orElseGet(() -> new Choice(backup, path, "the backup's own"));
     }
 
     /**
@@ -174,6 +188,29 @@ public final class TargetChoice {
                     numbers(branches) + " and " + choice.path().timeline().number());
         }
         return choice;
+    }
+
+    /**
+     * Returns the timelines on which the target's transaction must be searched before one is chosen, newest first. Empty for other
+     * targets, and if there is no choice to make.
+     */
+    public List<TimelineId> searchedForTransaction() {
+        if (request.target().kind() != RecoveryTarget.Kind.XID
+                || request.timeline() != null
+                || request.follow() != RestoreRequest.Follow.TARGET) {
+            return List.of();
+        }
+        TimelinePath newest = first(all(), "").path();
+        requireHistories(newest);
+        List<TimelineId> forks = timelines.forksFrom(newest);
+        return forks.isEmpty()
+                ? List.of()
+                : all().stream()
+                        .filter(path -> path.equals(newest)
+                                || forks.contains(path.timeline())
+                                        && newestOn(path).isPresent())
+                        .map(TimelinePath::timeline)
+                        .toList();
     }
 
     private Choice holding(Lsn lsn) {

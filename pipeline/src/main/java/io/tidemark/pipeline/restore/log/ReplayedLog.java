@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -101,7 +102,7 @@ public final class ReplayedLog {
     }
 
     /** Returns why a segment could not be read during a search. Empty if all could. */
-    Optional<Throwable> unread() {
+    public Optional<Throwable> unread() {
         return Optional.ofNullable(unread.get())
                 .or(() -> archived.unreadable().entrySet().stream()
                         .min(Map.Entry.comparingByKey())
@@ -115,6 +116,11 @@ public final class ReplayedLog {
      * @return where the records ended too early; empty if they did not
      */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records) {
+        return records(segment, records, file -> false);
+    }
+
+    /** @param movedCatalogs as for {@link WalReader} */
+    Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return Mono.using(
                 asFound::keys,
                 keys -> new SegmentRecords(segment, size, path.history(), WalReader.MAIN_DATA_BYTES)
@@ -122,7 +128,17 @@ public final class ReplayedLog {
                                 file(segment, keys)
                                         .concatWith(file(next(segment), keys)
                                                 .onErrorResume(ObjectMissing.class, missing -> Flux.empty())),
-                                records));
+                                records,
+                                movedCatalogs));
+    }
+
+    WalSegmentSize segmentSize() {
+        return size;
+    }
+
+    /** Returns the segment that recovery reads for a position. */
+    WalSegmentName segmentAt(Lsn lsn) {
+        return path.segmentAt(lsn, size);
     }
 
     private WalSegmentName next(WalSegmentName segment) {

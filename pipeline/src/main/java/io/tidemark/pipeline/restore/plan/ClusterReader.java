@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -16,12 +18,14 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.Timelines;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -57,6 +61,21 @@ final class ClusterReader {
     record StoredCluster(Inventory.OfSystem system, List<Header> backups, Map<TimelineId, Timelines.Known> histories) {
         WalSegmentSize segmentSize() {
             return backups.get(0).cluster().segmentSize();
+        }
+
+        Timelines timelines() {
+            TreeSet<TimelineId> backedUp = new TreeSet<>();
+            backups.forEach(backup -> backedUp.add(backup.timeline()));
+            return new Timelines(histories, system.wal(), backedUp, segmentSize());
+        }
+
+        /** Returns the redo positions of the backups on a path. */
+        List<Lsn> redosOn(TimelinePath path) {
+            return backups.stream()
+                    .filter(one -> path.contains(
+                            new WalLocation(one.timeline(), one.stop().lsn())))
+                    .map(Header::redo)
+                    .toList();
         }
 
         StoredCluster withHistories(Map<TimelineId, Timelines.Known> others) {

@@ -3,15 +3,21 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.log.ReplayedDatabases;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Which databases come back without their data ({@code restore --database}). Their files have the right length and take no
- * space. Replay can write into them, and DROP DATABASE removes them. Pure.
+ * space. Replay can write into them, and DROP DATABASE removes them. Their {@code PG_VERSION} has only
+ * zeros too: PostgreSQL then refuses a login before it reads the empty catalogs, which would crash the server. Pure.
  *
  * @param leftOut the names of these databases, by oid
  */
@@ -24,50 +30,68 @@ public record DatabaseChoice(Map<Long, String> leftOut) {
      */
     private static final long FIRST_OF_USERS = 16_384;
 
+    private static final Pattern VERSION_OF_DATABASE =
+            Pattern.compile("(?:base|pg_tblspc/[0-9]+/[^/]+)/([0-9]{1,10})/PG_VERSION");
+
     public DatabaseChoice {
         leftOut = Map.copyOf(leftOut);
     }
 
     /**
-     * @param wanted the names of the databases that come back with their data
-     * @param there the databases in the backup's {@code pg_database}. A database that was created during the backup may not be
-     *     among them; it comes back with its data
+     * @param wanted the names that the databases have at the target
+     * @param stored the databases in the backup's {@code pg_database}
+     * @param changes what recovery does to them. A database that it writes from the WAL comes back with its data in any case
      */
-    static DatabaseChoice of(List<String> wanted, List<StoredDatabase> there) {
-        Set<Long> restored = new TreeSet<>();
+    static DatabaseChoice of(List<String> wanted, List<StoredDatabase> stored, ReplayedDatabases.Changes changes) {
+        Map<Long, String> names = new TreeMap<>();
+        stored.forEach(database -> names.put(database.oid(), database.name()));
+        names.putAll(changes.names());
+        Map<Long, String> there = new TreeMap<>(names);
+        there.keySet().removeAll(changes.dropped());
         for (String name : wanted) {
-            List<Long> named = there.stream()
-                    .filter(database -> database.name().equals(name))
-                    .map(StoredDatabase::oid)
-                    .toList();
-            if (named.isEmpty()) {
+            if (!there.containsValue(name)) {
                 throw new UsageError(
-                        "--database '" + name + "': the backup has no such database", "it has: " + names(there));
+                        "--database '" + name + "': there is no such database at the target",
+                        "there are: " + String.join(", ", new TreeSet<>(there.values())));
             }
-            restored.addAll(named);
         }
+        Set<Long> empty = new TreeSet<>();
+        stored.stream()
+                .filter(one -> one.oid() >= FIRST_OF_USERS && !one.isTemplate())
+                .forEach(one -> empty.add(one.oid()));
+        there.forEach((oid, name) -> {
+            if (wanted.contains(name) || name.equals("postgres")) {
+                empty.removeAll(withTemplates(oid, changes));
+            }
+        });
         Map<Long, String> leftOut = new TreeMap<>();
-        for (StoredDatabase database : there) {
-            if (database.oid() >= FIRST_OF_USERS && !restored.contains(database.oid())) {
-                leftOut.put(database.oid(), database.name());
+        names.forEach((oid, name) -> {
+            if (!Collections.disjoint(empty, withTemplates(oid, changes))) {
+                leftOut.put(oid, there.containsKey(oid) ? name : name + " (dropped before the target)");
             }
-        }
-        there.stream()
-                .filter(StoredDatabase::isTemplate)
-                .map(StoredDatabase::oid)
-                .forEach(leftOut::remove);
+        });
         return new DatabaseChoice(leftOut);
     }
 
-    private static String names(List<StoredDatabase> there) {
-        return String.join(
-                ", ", new TreeSet<>(there.stream().map(StoredDatabase::name).toList()));
+    /** Returns the database and those whose files recovery copies to make it. */
+    private static Set<Long> withTemplates(long database, ReplayedDatabases.Changes changes) {
+        Set<Long> all = new HashSet<>();
+        Long next = database;
+        while (next != null && all.add(next)) {
+            next = changes.templates().get(next);
+        }
+        return all;
     }
 
-    /** Returns whether the file belongs to a table or index of a database that comes back without its data. */
+    /** Returns whether the file is filled with zeros, because its database comes back without its data. */
     public boolean isLeftOut(FilePath file) {
-        return !leftOut.isEmpty()
-                && RelationSegment.at(file)
+        if (leftOut.isEmpty()) {
+            return false;
+        }
+        Matcher version = VERSION_OF_DATABASE.matcher(file.toString());
+        return version.matches()
+                ? leftOut.containsKey(Long.parseLong(version.group(1)))
+                : RelationSegment.at(file)
                         .filter(relation ->
                                 leftOut.containsKey(relation.locator().database()))
                         .isPresent();
@@ -80,7 +104,7 @@ public record DatabaseChoice(Map<Long, String> leftOut) {
                 : List.of(
                         "databases that come back without their data: "
                                 + String.join(", ", new TreeSet<>(leftOut.values()))
-                                + "; they can only be dropped",
+                                + "; a login to them fails, and they can only be dropped",
                         "if recovery ends with 'WAL contains references to invalid pages', these are pages of the databases without data:"
                                 + " set ignore_invalid_pages = on until recovery has ended");
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -175,6 +176,11 @@ public final class ManifestSurvey {
 
     long bytes() {
         return bytes;
+    }
+
+    /** Whether the backup has files of a database's tables. */
+    boolean hasFilesOf(long database) {
+        return bytesOfDatabases.containsKey(database);
     }
 
     /** Returns how much room the files take if some databases come back without their data. */

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.restore.history.Inventory;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.WalReach;
+import io.tidemark.pipeline.restore.log.RecoveryStop;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.server.StartCommand;
@@ -86,6 +87,7 @@ public record RestorePlan(
      * @param firstAsFound the first segment on the way that is stored under pg_tde's encryption; null if there is none
      * @param asFound all segments that are stored under pg_tde's encryption
      * @param branch which content recovery follows, if WAL was archived with several contents
+     * @param stop the record at which recovery stops, as far as the archived WAL tells it
      * @param notes what the user should know
      */
     public record Draft(
@@ -101,10 +103,29 @@ public record RestorePlan(
             @Nullable WalSegmentName firstAsFound,
             WalAsFound asFound,
             WalBranch branch,
+            RecoveryStop stop,
             List<String> notes) {
         public Draft {
             tree = List.copyOf(tree);
             notes = List.copyOf(notes);
+        }
+
+        Draft with(RecoveryStop other) {
+            return new Draft(
+                    source,
+                    system,
+                    choice,
+                    tree,
+                    wal,
+                    end,
+                    until,
+                    lastArchived,
+                    lastCommit,
+                    firstAsFound,
+                    asFound,
+                    branch,
+                    other,
+                    notes);
         }
 
         /** The timelines that recovery goes along. */

@@ -4,7 +4,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -31,6 +30,7 @@ import io.tidemark.pipeline.restore.history.Timelines;
 import io.tidemark.pipeline.restore.history.WalReach;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.log.StopSearch;
 import io.tidemark.pipeline.restore.log.TargetSearch;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.log.WalProof;
@@ -42,7 +42,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -60,6 +59,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link TargetSearch} finds the position of a transaction or a restore point in the WAL, if the target is one. The planner
  * then goes back to step 3, with this position as the target.
  * <li>{@link WalProof} checks that all WAL up to the target is there.
+ * <li>{@link StopSearch} finds the record at which recovery stops, so that this is not inside a DROP DATABASE.
  * </ol>
  */
 public final class RestorePlanner {
@@ -108,7 +108,7 @@ public final class RestorePlanner {
                     .doOnNext(asFound -> countOtherForms(cluster, asFound))
                     .flatMap(asFound -> withOldWal(cluster)
                             .flatMap(this::withExactStarts)
-                            .flatMap(all -> chooseAndCheck(all, request, null, asFound)));
+                            .flatMap(all -> onTimelineOfTarget(all, asFound)));
         });
     }
 
@@ -171,6 +171,19 @@ public final class RestorePlanner {
                 .map(cluster::withHistories);
     }
 
+    /** Searches a transaction on each timeline that may have it, and goes on with the only one that does. */
+    private Mono<RestorePlan.Draft> onTimelineOfTarget(StoredCluster cluster, WalAsFound asFound) {
+        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
+        return Flux.fromIterable(new TargetChoice(timelines, cluster.backups(), request).searchedForTransaction())
+                .transform(inTurn(timeline -> TransactionPlace.on(timeline, source, request, cluster, asFound)))
+                .collectList()
+                .flatMap(places -> Mono.justOrEmpty(
+                        places.isEmpty() ? Optional.<TimelineId>empty() : TransactionPlace.only(places)))
+                .flatMap(only -> chooseAndCheck(
+                        cluster, request.withTimeline(only), "the one that has the transaction", asFound))
+                .switchIfEmpty(Mono.defer(() -> chooseAndCheck(cluster, request, null, asFound)));
+    }
+
     /**
      * Chooses backup, timelines and WAL, and checks that they lead to the target.
      *
@@ -179,11 +192,7 @@ public final class RestorePlanner {
      */
     private Mono<RestorePlan.Draft> chooseAndCheck(
             StoredCluster cluster, RestoreRequest aimed, @Nullable String why, WalAsFound asFound) {
-        TreeSet<TimelineId> backedUp = new TreeSet<>();
-        cluster.backups().forEach(backup -> backedUp.add(backup.timeline()));
-        Timelines timelines = new Timelines(
-                        cluster.histories(), cluster.system().wal(), backedUp, cluster.segmentSize())
-                .withAbandoned(marks.abandoned());
+        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
         TargetChoice.Choice chosen = choosing.choose();
         TargetChoice.Choice choice =
@@ -204,10 +213,23 @@ public final class RestorePlanner {
                 .map(branch -> branch.withHistories(histories.contents(choice.path())))
                 .flatMap(branch -> position(cluster, aimed.target(), choice, branch, asFound)
                         .flatMap(position -> chooseAndCheck(cluster, aimedAt(position, choice), choice.why(), asFound))
-                        .switchIfEmpty(Mono.defer(() -> checked(cluster, aimed, timelines, choice, branch, asFound))))
+                        .switchIfEmpty(Mono.defer(() -> checked(cluster, aimed, timelines, choice, branch, asFound)
+                                .flatMap(draft -> withBackupBeforeStop(cluster, draft)))))
                 .onErrorResume(
                         BackupElsewhere.class,
                         elsewhere -> withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere));
+    }
+
+    /** Plans with an earlier backup if recovery must stop before a DROP DATABASE that began before this backup ended. */
+    private Mono<RestorePlan.Draft> withBackupBeforeStop(StoredCluster cluster, RestorePlan.Draft draft) {
+        Lsn instead = draft.stop().instead();
+        if (instead == null || !instead.isBefore(draft.backup().stop().lsn())) {
+            return Mono.just(draft);
+        }
+        // Aim at the mark itself, which the next search then finds again and stops before.
+        RestoreRequest atMark = aimedAt(instead, draft.choice()).withInclusion(RestoreRequest.Inclusion.INCLUSIVE);
+        return Mono.defer(() -> chooseAndCheck(cluster, atMark, draft.choice().why(), draft.asFound()))
+                .onErrorReturn(RefusedForSafety.class, draft.with(draft.stop().withoutGoingBack()));
     }
 
     private RestoreRequest aimedAt(Lsn position, TargetChoice.Choice choice) {
@@ -228,14 +250,12 @@ public final class RestorePlanner {
         if (!TargetSearch.isNeededFor(target)) {
             return Mono.empty();
         }
-        List<Lsn> redos = cluster.backups().stream()
-                .filter(one -> choice.path()
-                        .contains(new WalLocation(one.timeline(), one.stop().lsn())))
-                .map(Header::redo)
-                .toList();
         TargetSearch search = new TargetSearch(
-                log(cluster, choice, branch, asFound), redos, branch.wal().end(cluster.segmentSize()));
-        boolean all = branch.wal().through() != null && branch.wal().gaps().isEmpty();
+                log(cluster, choice, branch, asFound),
+                cluster.redosOn(choice.path()),
+                branch.wal().end(cluster.segmentSize()));
+        boolean all =
+                branch.wal().through() != null && branch.wal().gaps().isEmpty();
         return search.find(target).switchIfEmpty(all ? search.refusal(target) : Mono.empty());
     }
 
@@ -294,6 +314,8 @@ public final class RestorePlanner {
                 .toList();
         LastTransaction last =
                 new LastTransaction(log(cluster, choice, branch, asFound), choice.backup(), wal.end(timelines.size()));
+        StopSearch stop = new StopSearch(
+                log(cluster, choice, branch, asFound), aimed, choice.backup(), wal.end(timelines.size()));
         return withoutGap(proof, last)
                 .then(Mono.defer(() -> reached(last)))
                 .doOnNext(reached -> proof.requireAtLeast(reached.orElse(null)))
@@ -309,9 +331,10 @@ public final class RestorePlanner {
                                     nearest -> proof.requireTarget(known, nearest.orElse(null), choice.path(), forks));
                 })
                 .delayUntil(archived -> asFound.requireOpen(closed))
-                .zipWith(
+                .flatMap(archived -> Mono.zip(
                         last.known(),
-                        (archived, ended) -> new RestorePlan.Draft(
+                        stop.find(),
+                        (ended, found) -> new RestorePlan.Draft(
                                 source,
                                 cluster.system(),
                                 choice,
@@ -324,7 +347,8 @@ public final class RestorePlanner {
                                 closed.isEmpty() ? null : closed.get(0),
                                 asFound,
                                 branch,
-                                notes(closed, branch)));
+                                found,
+                                notes(closed, branch))));
     }
 
     /** Fails if WAL is missing on the way to the target. A gap after the target does not matter. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.StandbySettings;
@@ -42,6 +43,7 @@ final class ServerPlan {
                 ? draft.requiredEnd().orElse(null)
                 : null;
         notes.addAll(draft.notes());
+        notes.addAll(draft.stop().notes());
     }
 
     List<ServerSetting> settings() {
@@ -67,7 +69,9 @@ final class ServerPlan {
      * @param end the transaction that replaces the target; null if the target stays as it is
      */
     void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories, LastTransaction.@Nullable End end) {
-        RestoreRequest aimed = end == null ? reachable() : end.asTargetOf(request, draft.backup());
+        RestoreRequest aimed = draft.stop()
+                .replacing(request)
+                .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
         settings.addAll(RecoverySettings.of(
                 aimed,
                 draft.path().timeline(),

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import io.tidemark.pipeline.catalog.pack.StoredText;
+import io.tidemark.pipeline.restore.log.ReplayedDatabases;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,10 +49,12 @@ final class SmallFiles {
         }
         StoredText text = text();
         return text.bytes(survey.shared("pg_filenode.map"))
-                .flatMap(map -> text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map)))))
-                .map(heap -> DatabaseChoice.of(
-                        wanted,
-                        StoredDatabase.rows(heap, draft.backup().cluster().blockSize())));
+                .flatMap(map -> text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
+                        .map(heap -> StoredDatabase.rows(
+                                heap, draft.backup().cluster().blockSize(), survey::hasFilesOf))
+                        .zipWith(
+                                new ReplayedDatabases(draft).find(map),
+                                (stored, changes) -> DatabaseChoice.of(wanted, stored, changes)));
     }
 
     /** Returns a new reader that sends one request to the repository at a time. */

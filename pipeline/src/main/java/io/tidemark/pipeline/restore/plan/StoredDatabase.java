@@ -1,17 +1,19 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.pipeline.catalog.names.StoredRow;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.HeapPage;
 import io.tidemark.pipeline.wal.heap.HeapRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
- * A row of {@code pg_database}, read from the table's file in the backup. A database that was renamed during the backup may
- * appear under both names. Pure.
+ * A row of {@code pg_database}, read from the table's file in the backup. Pure.
  *
  * <p>Source: PostgreSQL 15 to 19, catalog/pg_database.h.
  */
@@ -32,21 +34,30 @@ record StoredDatabase(long oid, String name, boolean isTemplate) {
     }
 
     /**
-     * Returns every row that was not rolled back, as far as the file itself shows it.
+     * Returns the newest row of each database, as far as the file itself shows it.
      *
      * @param heap whole pages
+     * @param hasFiles tells a dropped database from one whose row is being changed
      */
-    static List<StoredDatabase> rows(byte[] heap, int blockSize) {
-        List<StoredDatabase> rows = new ArrayList<>();
+    static List<StoredDatabase> rows(byte[] heap, int blockSize, LongPredicate hasFiles) {
+        Map<Long, StoredRow> newest = new TreeMap<>();
+        Map<StoredRow, Boolean> templates = new HashMap<>();
         for (int at = 0; at + blockSize <= heap.length; at += blockSize) {
             for (HeapRow row : new HeapPage(ByteBuffer.wrap(heap, at, blockSize)).rows()) {
-                if (row.state() != HeapRow.State.NEVER_VALID && row.columns().limit() > TEMPLATE_AT) {
-                    CatalogRow.ofOther(row.columns())
-                            .ifPresent(one -> rows.add(new StoredDatabase(
-                                    one.oid(), one.name(), row.columns().get(TEMPLATE_AT) != 0)));
+                if (row.columns().limit() > TEMPLATE_AT) {
+                    StoredRow.of(row, NamingCatalog.DATABASE, /* postgresMajor= */ 0)
+                            .ifPresent(version -> {
+                                newest.merge(version.content().oid(), version, StoredRow::newer);
+                                templates.put(version, row.columns().get(TEMPLATE_AT) != 0);
+                            });
                 }
             }
         }
-        return rows;
+        return newest.values().stream()
+                .filter(row -> row.state() == HeapRow.State.VALID
+                        || hasFiles.test(row.content().oid()))
+                .map(row -> new StoredDatabase(
+                        row.content().oid(), row.content().name(), templates.getOrDefault(row, false)))
+                .toList();
     }
 }

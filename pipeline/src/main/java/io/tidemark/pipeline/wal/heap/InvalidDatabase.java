@@ -28,7 +28,8 @@ public final class InvalidDatabase {
         if (!record.blockBytes().hasRemaining()
                 || !record.resourceManager().equals(RmgrId.HEAP)
                 || (record.operation() & IN_PLACE) != IN_PLACE
-                || record.blocks().get(0).relation().relation() != NamingCatalog.DATABASE.table()) {
+                || // Of the tables that all databases share, only pg_database is changed in place.
+                record.blocks().get(0).relation().database() != 0) {
             return OptionalLong.empty();
         }
         return columns(record)

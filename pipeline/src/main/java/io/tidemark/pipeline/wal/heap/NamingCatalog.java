@@ -3,8 +3,10 @@ package io.tidemark.pipeline.wal.heap;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The system catalogs with the names of objects. The numbers are those of their files, until VACUUM FULL or REINDEX gives them
@@ -63,16 +65,31 @@ public enum NamingCatalog {
      * @param map content of {@link #MAP}
      */
     public OptionalLong fileIn(byte[] map) {
-        ByteBuffer in = ByteBuffer.wrap(map).order(ByteOrder.LITTLE_ENDIAN);
-        if (map.length >= 8 && in.getInt(0) == MAP_MAGIC) {
+        Long file = filesIn(ByteBuffer.wrap(map)).get(table);
+        return file == null ? OptionalLong.empty() : OptionalLong.of(file);
+    }
+
+    /**
+     * Returns the files of these catalogs and of their indexes by OID, as far as a relation map has them.
+     *
+     * @param map content of {@link #MAP}, lent
+     */
+    public static Map<Long, Long> filesIn(ByteBuffer map) {
+        ByteBuffer in = map.slice().order(ByteOrder.LITTLE_ENDIAN);
+        Map<Long, Long> files = new TreeMap<>();
+        if (in.limit() >= 8 && in.getInt(0) == MAP_MAGIC) {
             int count = in.getInt(4);
-            for (int i = 0; i < count && 8 * (i + 2) <= map.length; i++) {
-                if (in.getInt(8 + 8 * i) == table) {
-                    return OptionalLong.of(CatalogRow.oid(in, 12 + 8 * i));
-                }
+            for (int i = 0; i < count && 8 * (i + 2) <= in.limit(); i++) {
+                files.put(CatalogRow.oid(in, 8 + 8 * i), CatalogRow.oid(in, 12 + 8 * i));
             }
         }
-        return OptionalLong.empty();
+        files.keySet().removeIf(oid -> Arrays.stream(values()).noneMatch(catalog -> catalog.has(oid)));
+        return files;
+    }
+
+    /** Whether an OID is that of the catalog, or of one of the indexes that names are read from. */
+    public boolean has(long oid) {
+        return oid != 0 && (oid == table || oid == indexOfOids || oid == indexOfNames || oid == indexOfFiles);
     }
 
     static Optional<NamingCatalog> ofTable(long file) {

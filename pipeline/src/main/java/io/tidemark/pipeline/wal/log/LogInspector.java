@@ -1,10 +1,13 @@
 package io.tidemark.pipeline.wal.log;
 
+import picocli.CommandLine.Parameters;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.SelectiveReading;
+import io.tidemark.pipeline.wal.SelectiveReading.Wanted;
 import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.wal.log.LogFacts.Part;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -18,7 +21,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Collects {@link LogFacts} from the records of one segment, in order. For one thread. */
@@ -38,7 +43,7 @@ public final class LogInspector implements SelectiveReading {
     private final List<LogFacts.DatabaseRemoval> databaseRemovals = new ArrayList<>();
     private final List<LogFacts.TablespaceChange> tablespaceChanges = new ArrayList<>();
     private final List<LogFacts.Named> names = new ArrayList<>();
-    private final CatalogChanges catalogs = new CatalogChanges();
+    private final Function<WalRecord, Optional<CatalogChange>> catalogs;
     private final LargestTransactions transactions = new LargestTransactions();
     private final Map<Long, List<Long>> locks = new HashMap<>();
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
@@ -48,17 +53,23 @@ public final class LogInspector implements SelectiveReading {
     private LogFacts.@Nullable Parameters parameters;
 
     public LogInspector() {
-        this(MOST, MOST_RELATIONS);
+        this(MOST, MOST_RELATIONS, new CatalogChanges()::of);
     }
 
-    private LogInspector(int most, int mostRelations) {
+    private LogInspector(int most, int mostRelations, Function<WalRecord, Optional<CatalogChange>> catalogs) {
+        this.catalogs = catalogs;
         this.most = most;
         this.mostRelations = mostRelations;
     }
 
     /** Returns an inspector without limits, for a segment whose facts are {@linkplain LogFacts#isCut cut}. */
     public static LogInspector ofEverything() {
-        return new LogInspector(Integer.MAX_VALUE, Integer.MAX_VALUE);
+        return ofEverything(new CatalogChanges()::of);
+    }
+
+    /** @param catalogs returns the row that a record writes. It may know what earlier segments have done */
+    public static LogInspector ofEverything(Function<WalRecord, Optional<CatalogChange>> catalogs) {
+        return new LogInspector(Integer.MAX_VALUE, Integer.MAX_VALUE, catalogs);
     }
 
     @Override
@@ -84,7 +95,8 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void accept(WalRecord record) {
         Lsn lsn = record.start().lsn();
-        catalogs.of(record).ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
+        catalogs.apply(record)
+                .ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
         MainData data = MainData.of(record);
         if (data instanceof XactData.Commit commit) {
             commit(record, commit.completion());

@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface XactData extends MainData {
 
+    /** Whether the record commits a transaction that has inserted, updated or deleted the catalog row of an object. */
+    static boolean changesRowOf(WalRecord record, long database, long oid) {
+        return ChangedRows.include(record, database, oid);
+    }
+
+
     /** The end of a transaction, or of a prepared one: then {@link Completion#prepared} says which. */
     record Commit(Completion completion) implements XactData {}
 

@@ -83,6 +83,23 @@ final class XactReader {
         return new XactData.Completion(time, subtransactions, relations, statistics, invalidations, prepared, origin);
     }
 
+    /** Reads a commit up to its messages to caches, and returns their number. */
+    static int untilInvalidations(WalRecord record, Fields in) {
+        in.timestamp("time");
+        int flags = (record.info() & HAS_FLAGS) != 0 ? in.number("flags") : 0;
+        in.skip("database", (flags & HAS_DATABASE) != 0 ? 8 : 0);
+        if ((flags & HAS_SUBTRANSACTIONS) != 0) {
+            in.unsignedArray("subtransactions");
+        }
+        if ((flags & HAS_RELATIONS) != 0) {
+            in.relations("dropped relations");
+        }
+        if ((flags & HAS_STATISTICS) != 0) {
+            in.statistics("dropped statistics", record.postgresMajor());
+        }
+        return (flags & HAS_INVALIDATIONS) != 0 ? in.count("invalidations", INVALIDATION_BYTES) : 0;
+    }
+
     private static XactData prepare(Fields in) {
         int magic = in.number("magic");
         if (magic != PREPARE_MAGIC) {

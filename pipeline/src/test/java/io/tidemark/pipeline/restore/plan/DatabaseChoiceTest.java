@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.Backups;
+import io.tidemark.pipeline.restore.log.ReplayedDatabases;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -35,13 +36,14 @@ final class DatabaseChoiceTest {
 
     @Test
     void others_areLeftOut_butNotTemplatesNorWhatIsShared() {
-        DatabaseChoice choice = DatabaseChoice.of(List.of("shop"), THERE);
+        DatabaseChoice choice = DatabaseChoice.of(List.of("shop"), THERE, ReplayedDatabases.Changes.NONE);
 
         assertThat(choice.leftOut()).containsOnlyKeys(16_401L);
         assertThat(choice.isLeftOut(FilePath.of("base/16401/1259"))).isTrue();
         assertThat(choice.isLeftOut(FilePath.of("pg_tblspc/16500/PG_17_202406281/16401/2_fsm")))
                 .isTrue();
-        assertThat(choice.isLeftOut(FilePath.of("base/16401/PG_VERSION"))).isFalse();
+        assertThat(choice.isLeftOut(FilePath.of("base/16401/PG_VERSION"))).isTrue();
+        assertThat(choice.isLeftOut(FilePath.of("base/16400/PG_VERSION"))).isFalse();
         assertThat(choice.isLeftOut(FilePath.of("base/16400/1259"))).isFalse();
         assertThat(choice.isLeftOut(FilePath.of("global/1262"))).isFalse();
     }
@@ -75,7 +77,7 @@ final class DatabaseChoiceTest {
 
     @Test
     void unknownName_isRefusedWithThoseThatAreThere() {
-        assertThatThrownBy(() -> DatabaseChoice.of(List.of("shop", "Archive"), THERE))
+        assertThatThrownBy(() -> DatabaseChoice.of(List.of("shop", "Archive"), THERE, ReplayedDatabases.Changes.NONE))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("Archive")
                 .satisfies(e -> assertThat(((UsageError) e).hint().orElseThrow())
@@ -90,7 +92,7 @@ final class DatabaseChoiceTest {
         tuple(page, 2, 16_402, "young", 0);
         page.putShort(12, (short) (24 + 4 * 4));
 
-        assertThat(StoredDatabase.rows(page.array(), PAGE))
+        assertThat(StoredDatabase.rows(page.array(), PAGE, any -> false))
                 .containsExactly(new StoredDatabase(16_400, "löwe", false), new StoredDatabase(16_402, "young", false));
     }
 

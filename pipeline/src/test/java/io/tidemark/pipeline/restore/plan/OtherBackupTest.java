@@ -154,6 +154,7 @@ final class OtherBackupTest {
                         draft.firstAsFound(),
                         draft.asFound(),
                         draft.branch(),
+                        draft.stop(),
                         draft.notes()),
                 plan.survey(),
                 plan.places(),

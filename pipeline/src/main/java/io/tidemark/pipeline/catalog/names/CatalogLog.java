@@ -1,0 +1,136 @@
+package io.tidemark.pipeline.catalog.names;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.log.LogQuestion;
+import io.tidemark.pipeline.wal.WalEnd;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
+import io.tidemark.pipeline.wal.heap.CatalogChanges;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.log.LogInspector;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Finds what a stretch of WAL does to the names of objects. Usually the facts beside each segment tell it. But archiving sees one
+ * segment at a time, and does not recognise catalogs that {@linkplain CatalogFiles have other files}. From there on, the records
+ * are read.
+ */
+public final class CatalogLog {
+
+    private static final List<LogFacts.Part> CUT =
+            List.of(LogFacts.Part.NAMES, LogFacts.Part.REMOVALS, LogFacts.Part.DATABASE_REMOVALS);
+
+    private final Wal wal;
+
+    /** The stretch of WAL. */
+    public interface Wal {
+
+        /** Emits the segments that may contain the answer, oldest first. */
+        Flux<Inspected> search(LogQuestion question);
+
+        /** Reads the records that begin in a segment, as {@link ArchivedLog} does. */
+        Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs);
+    }
+
+    /** A segment, and what it contains. */
+    public record Inspected(WalSegmentName segment, LogFacts facts) {
+
+        boolean removes() {
+            return !facts.removals().isEmpty() || !facts.databaseRemovals().isEmpty();
+        }
+    }
+
+    public CatalogLog(Wal wal) {
+        this.wal = wal;
+    }
+
+    private static boolean matters(LogFacts facts) {
+        return !facts.names().isEmpty()
+                || !facts.removals().isEmpty()
+                || !facts.databaseRemovals().isEmpty()
+                || CUT.stream().anyMatch(facts::isCut);
+    }
+
+    /** Emits the segments with names or removals, oldest first. All removals are there; {@link #completed} adds missing names. */
+    public Mono<List<Inspected>> stored() {
+        return wal.search(CatalogLog::matters).transform(inTurn(this::whole, 1)).collectList();
+    }
+
+    /**
+     * Reads the segment if its facts are incomplete. That is the case if a record continues in the next segment, or if a
+     * transaction dropped thousands of tables.
+     */
+    private Mono<Inspected> whole(Inspected found) {
+        return CUT.stream().noneMatch(found.facts()::isCut)
+                ? Mono.just(found)
+                : read(found.segment(), LogInspector.ofEverything(), file -> false);
+    }
+
+    private Mono<Inspected> read(WalSegmentName segment, LogInspector inspector, LongPredicate movedCatalogs) {
+        return wal.records(segment, inspector::accept, movedCatalogs)
+                .then(Mono.fromSupplier(() -> new Inspected(segment, inspector.facts(List.of()))));
+    }
+
+    /**
+     * Emits the segments with all their names.
+     *
+     * @param stored what {@link #stored} has emitted
+     * @param files where the catalogs are when the stretch begins; learns where they go
+     * @param needed whether the names in a segment are needed; none after the first one that is not
+     */
+    public Mono<List<Inspected>> completed(
+            List<Inspected> stored, CatalogFiles files, Predicate<WalSegmentName> needed) {
+        Optional<WalSegmentName> move = stored.stream()
+                .filter(one -> one.facts().removals().stream()
+                        .flatMap(removal -> removal.files().stream())
+                        .anyMatch(files::isFirstFile))
+                .map(Inspected::segment)
+                .findFirst();
+        if (!files.hasMoved() && move.isEmpty()) {
+            return Mono.just(stored);
+        }
+        return wal.search(facts -> facts.xids() != null || matters(facts))
+                .map(Inspected::segment)
+                .takeWhile(needed)
+                .collectList()
+                .flatMap(all -> {
+                    // The new relation map is written just before the commit, so it may be in the segment before.
+                    int first = files.hasMoved()
+                            ? 0
+                            : Math.max(
+                                    0,
+                                    (int) all.stream()
+                                                    .filter(one -> one.compareTo(move.get()) < 0)
+                                                    .count()
+                                            - 1);
+                    return readFrom(all.subList(first, all.size()), stored, files);
+                });
+    }
+
+    private Mono<List<Inspected>> readFrom(List<WalSegmentName> segments, List<Inspected> stored, CatalogFiles files) {
+        List<Inspected> before = stored.stream()
+                .filter(one -> segments.isEmpty() || one.segment().compareTo(segments.get(0)) < 0)
+                .toList();
+        before.forEach(one -> one.facts().names().forEach(named -> files.add(named.change())));
+        CatalogChanges changes = new CatalogChanges();
+        Function<WalRecord, Optional<CatalogChange>> rows = record -> {
+            Optional<CatalogChange> row = changes.of(files.take(record));
+            row.ifPresent(files::add);
+            return row;
+        };
+        return Flux.fromIterable(segments)
+                .transform(inTurn(segment -> read(segment, LogInspector.ofEverything(rows), files::isMoved), 1))
+                .filter(one -> matters(one.facts()))
+                .startWith(before)
+                .collectList();
+    }
+}

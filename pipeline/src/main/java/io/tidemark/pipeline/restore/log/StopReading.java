@@ -1,0 +1,135 @@
+package io.tidemark.pipeline.restore.log;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.heap.InvalidDatabase;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.ObjectData;
+import io.tidemark.pipeline.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import io.tidemark.pipeline.wal.rmgr.XlogData;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads records in their order, and decides as PostgreSQL does at which of them recovery stops. Not thread-safe.
+ *
+ * <p>Source: PostgreSQL 17, {@code recoveryStopsBefore} and {@code recoveryStopsAfter} (xlogrecovery.c).
+ */
+final class StopReading implements Consumer<WalRecord> {
+
+    private final RecoveryTarget target;
+    private final boolean inclusive;
+    private final Lsn consistent;
+    /** The marks of statements that have not committed, by database. */
+    private final Map<Long, Lsn> marks = new LinkedHashMap<>();
+    /** The database whose files a transaction has removed. */
+    private final Map<Long, Long> dropping = new HashMap<>();
+
+    private Lsn lastCommit = Lsn.INVALID;
+    private @Nullable Lsn position;
+
+    /** @param consistent the end of the backup */
+    StopReading(RestoreRequest request, Lsn consistent) {
+        this.target = request.target();
+        this.inclusive = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE;
+        this.consistent = consistent;
+    }
+
+    @Override
+    public void accept(WalRecord record) {
+        if (position != null) {
+            return;
+        }
+        boolean isTarget = isTarget(record);
+        if (isTarget && stopsBefore()) {
+            position = record.start().lsn();
+            return;
+        }
+        replay(record);
+        if (isTarget) {
+            position = record.end();
+        }
+    }
+
+    private boolean isTarget(WalRecord record) {
+        Lsn lsn = record.start().lsn();
+        return switch (target.kind()) {
+            case LATEST -> false;
+            case IMMEDIATE -> !lsn.isBefore(consistent);
+            case LSN -> !lsn.isBefore(((RecoveryTarget.Position) target).lsn());
+            case TIME ->
+                record.resourceManager().equals(RmgrId.XACT)
+                        && RecordTime.of(record).filter(this::isPast).isPresent();
+            case XID ->
+                MainData.of(record) instanceof XactData.Commit commit
+                        && commit.completion().xidIn(record) == ((RecoveryTarget.Transaction) target).xid();
+            case NAME ->
+                MainData.of(record) instanceof XlogData.RestorePoint point
+                        && point.name().equals(((RecoveryTarget.Name) target).name());
+        };
+    }
+
+    /** Whether a transaction that ends at this time stops a recovery to a time. */
+    boolean isPast(Instant ended) {
+        return target instanceof RecoveryTarget.Time time
+                && (inclusive ? ended.isAfter(time.time()) : !ended.isBefore(time.time()));
+    }
+
+    private boolean stopsBefore() {
+        return !inclusive
+                || target.kind() == RecoveryTarget.Kind.TIME
+                || target.kind() == RecoveryTarget.Kind.IMMEDIATE;
+    }
+
+    private void replay(WalRecord record) {
+        Lsn lsn = record.start().lsn();
+        InvalidDatabase.of(record).ifPresent(database -> marks.putIfAbsent(database, lsn));
+        MainData data = MainData.of(record);
+        if (data instanceof ObjectData.DropDatabase drop && record.xid() != 0) {
+            dropping.put(record.xid(), drop.database());
+        } else if (record.resourceManager().equals(RmgrId.XACT) && isCommit(record, data)) {
+            lastCommit = lsn;
+            Long dropped = dropping.remove(record.xid());
+            if (dropped != null) {
+                marks.remove(dropped);
+            }
+        }
+    }
+
+    /** A prepared transaction must not be lost either. A record that is too long to be read may be any of them. */
+    private static boolean isCommit(WalRecord record, MainData data) {
+        return data instanceof XactData.Commit || data instanceof XactData.Prepare || !record.isMainDataWhole();
+    }
+
+    /** Whether recovery stops among these records. */
+    boolean isReached() {
+        return position != null;
+    }
+
+    /** Whether recovery has replayed a commit among these records. */
+    boolean hasCommit() {
+        return lastCommit.isValid();
+    }
+
+    /** Returns the result for the records so far. */
+    RecoveryStop stop() {
+        return new RecoveryStop(position, firstMark(lastCommit::isBefore), firstMark(lastCommit::isAfter));
+    }
+
+    private RecoveryStop.@Nullable Mark firstMark(Predicate<Lsn> wanted) {
+        return marks.entrySet().stream()
+                .filter(mark -> wanted.test(mark.getValue()))
+                .map(mark -> new RecoveryStop.Mark(mark.getKey(), mark.getValue()))
+                .findFirst()
+                .orElse(null);
+    }
+}
