@@ -28,6 +28,7 @@ final class DatabasesAtTheTargetTest {
     private final Cluster cluster;
     private String beforeRenaming = "";
     private String beforeTheDrop = "";
+    private String xidOfTheDrop = "";
     private String duringTheDrop = "";
 
     DatabasesAtTheTargetTest(TestEnvironment environment) {
@@ -53,6 +54,7 @@ final class DatabasesAtTheTargetTest {
             Cluster.execute(session, "ALTER DATABASE staging RENAME TO shop");
             Cluster.execute(session, "CREATE DATABASE young TEMPLATE pattern STRATEGY file_copy");
             Cluster.execute(session, "BEGIN; ALTER DATABASE shop RENAME TO never; SELECT pg_switch_wal(); ROLLBACK");
+            xidOfTheDrop = Cluster.text(session, "SELECT pg_current_xact_id()::text::bigint + 1");
             beforeTheDrop = Cluster.text(session, "SELECT clock_timestamp()");
             Cluster.execute(session, "DROP DATABASE doomed");
             commitDuringADrop(server, session);
@@ -103,6 +105,13 @@ final class DatabasesAtTheTargetTest {
 
         assertThat(origin(copy, "doomed")).isEqualTo("doomed");
         cluster.destroy(copy);
+    }
+
+    @Test
+    void transactionOfTheDrop_excluded_stopsBeforeTheStatement() {
+        assertThat(dryRun("--xid", xidOfTheDrop, "--exclusive").said())
+                .contains("recovery stops before that", "recovery_target_lsn = '0/")
+                .doesNotContain("recovery_target_xid = '" + xidOfTheDrop);
     }
 
     @Test

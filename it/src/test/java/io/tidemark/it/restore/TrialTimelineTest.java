@@ -55,8 +55,7 @@ final class TrialTimelineTest {
             assertThat(dryRun(cluster, "--before", "drop table journal").said()).contains("timeline --abandon");
             assertThat(dryRun(cluster, "--xid", ledger.last().xid()).output())
                     .contains("1, the one that has the transaction");
-            Programs.Outcome check = cluster.product()
-                    .run("check", "--set", "cluster.prod.connection=" + cluster.connection(production));
+            Programs.Outcome check = check(cluster, production);
             assertThat(check.exit()).isNotZero();
             assertThat(check.said()).contains("timelines 1 and 2");
             assertThat(cluster.run("info").output()).contains("with --timeline 1", "with --timeline 2");
@@ -69,10 +68,16 @@ final class TrialTimelineTest {
             assertThat(cluster.recovered(cluster.restore("copy")))
                     .isEqualTo(ledger.last().state());
             cluster.backup(production);
+            Programs.Outcome afterwards = check(cluster, production);
+            assertThat(afterwards.exit()).as(afterwards.said()).isZero();
 
             cluster.run("timeline", "--abandon", "2", "--undo");
             assertThat(dryRun(cluster).exit()).isEqualTo(8);
         }
+    }
+
+    private static Programs.Outcome check(Cluster cluster, PostgresServer server) {
+        return cluster.product().run("check", "--set", "cluster.prod.connection=" + cluster.connection(server));
     }
 
     private static Programs.Outcome dryRun(Cluster cluster, String... target) {

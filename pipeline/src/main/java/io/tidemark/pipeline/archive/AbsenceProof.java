@@ -187,6 +187,7 @@ final class AbsenceProof {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    HOLD_CHANGE,
                     TIMELINE_MARK,
                     EXPIRED_WAL,
                     INDEX -> Optional.empty();

@@ -60,6 +60,7 @@ public sealed interface CatalogName {
         TOMBSTONE,
         TOMBSTONE_DECISION,
         HOLD,
+        HOLD_CHANGE,
         TIMELINE_MARK,
         EXPIRED_WAL,
         INDEX
@@ -350,22 +351,8 @@ public sealed interface CatalogName {
         }
     }
 
-    /** A decision about a timeline: an odd number abandons it, an even one takes that back. The highest number is valid. */
-    record TimelineMark(SystemIdentifier system, TimelineId timeline, int number) implements CatalogName {
-        public TimelineMark {
-            Forms.requireNumber("mark of a timeline", number, 1);
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.TIMELINE_MARK;
-        }
-
-        @Override
-        public ObjectName objectName() {
-            return ObjectName.of(ObjectNames.abandonedPrefix(system) + timeline + "/" + Forms.eightDigits(number));
-        }
-    }
+    /** A decision of a person that a copy carries on: {@link TimelineMark} and {@link HoldChange}. */
+    non-sealed interface Decision extends CatalogName {}
 
     /** The list of expired WAL. The one with the highest number is valid. */
     record ExpiredWal(SystemIdentifier system, int number) implements CatalogName {

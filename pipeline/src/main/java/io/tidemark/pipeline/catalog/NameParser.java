@@ -67,9 +67,9 @@ final class NameParser {
                 Optional.of(new CatalogName.CaptureKeys(system, new Node(parts[2]), new CaptureName(last)));
             case "backup 4", "backup 5", "backup 6" -> backup(system, new BackupLabel(parts[2]), parts);
             case "tombstone 3" -> tombstone(system, last);
-            case "hold 3" -> Optional.of(new CatalogName.Hold(system, new BackupLabel(last)));
+            case "hold 3" -> Optional.of(hold(system, last));
             case "abandoned 4" ->
-                Optional.of(new CatalogName.TimelineMark(system, TimelineId.parse(parts[2]), Integer.parseInt(last)));
+                Optional.of(new TimelineMark(system, TimelineId.parse(parts[2]), Integer.parseInt(last)));
             case "expired 3" ->
                 Forms.EIGHT_DIGITS.matcher(last).matches()
                         ? Optional.of(new CatalogName.ExpiredWal(system, Integer.parseInt(last)))
@@ -136,6 +136,14 @@ final class NameParser {
             case "pack 6" -> Optional.of(new CatalogName.Pack(system, label, number));
             default -> Optional.empty();
         };
+    }
+
+    private static CatalogName hold(SystemIdentifier system, String last) {
+        int dot = last.indexOf('.');
+        return dot < 0
+                ? new CatalogName.Hold(system, new BackupLabel(last))
+                : new HoldChange(
+                        system, new BackupLabel(last.substring(0, dot)), Long.parseLong(last.substring(dot + 1)));
     }
 
     private static Optional<CatalogName> tombstone(SystemIdentifier system, String last) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -130,7 +130,7 @@ final class ParallelTimelinesTest {
     }
 
     private static ObjectName name(int timeline, int number) {
-        return new CatalogName.TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), number).objectName();
+        return new TimelineMark(Backups.SYSTEM, Wal.timeline(timeline), number).objectName();
     }
 
     private RestoreRequest latest() {

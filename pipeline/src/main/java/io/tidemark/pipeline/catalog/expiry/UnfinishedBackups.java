@@ -40,6 +40,11 @@ public final class UnfinishedBackups {
             return end.isBefore(before);
         }
 
+        /** Whether all WAL must stay for this backup. */
+        public boolean needsAllWal() {
+            return firstSegment() == null;
+        }
+
         private @Nullable WalSegmentName firstSegment() {
             return intent == null ? null : intent.firstSegment();
         }
@@ -95,6 +100,12 @@ public final class UnfinishedBackups {
                 .defaultIfEmpty(Optional.empty());
     }
 
+    /** Leaves out backups that are given up. A dry run needs this, because it does not record that. */
+    public UnfinishedBackups without(List<BackupLabel> givenUp) {
+        return new UnfinishedBackups(
+                running.stream().filter(live -> !givenUp.contains(live.label())).toList());
+    }
+
     /** Returns the backups whose packs must all stay. */
     public List<BackupLabel> labels() {
         List<BackupLabel> labels = new ArrayList<>();
@@ -121,7 +132,7 @@ public final class UnfinishedBackups {
     /** Returns a running backup whose first WAL segment is not known, so that no WAL may be deleted; null if there is none. */
     public @Nullable BackupLabel needsAllWal() {
         for (Live live : running) {
-            if (live.firstSegment() == null) {
+            if (live.needsAllWal()) {
                 return live.label();
             }
         }

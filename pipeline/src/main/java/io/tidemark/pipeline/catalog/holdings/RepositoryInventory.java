@@ -195,6 +195,7 @@ public final class RepositoryInventory {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    HOLD_CHANGE,
                     TIMELINE_MARK,
                     EXPIRED_WAL,
                     INDEX -> Optional.empty();

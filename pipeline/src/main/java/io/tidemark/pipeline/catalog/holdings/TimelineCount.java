@@ -74,6 +74,7 @@ final class TimelineCount {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    HOLD_CHANGE,
                     TIMELINE_MARK,
                     EXPIRED_WAL,
                     INDEX -> throw new IllegalStateException(name.objectName() + " lies under no timeline");

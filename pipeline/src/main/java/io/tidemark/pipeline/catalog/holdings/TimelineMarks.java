@@ -3,10 +3,10 @@ package io.tidemark.pipeline.catalog.holdings;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
 import java.time.Instant;
@@ -49,16 +49,16 @@ public record TimelineMarks(Map<TimelineId, Mark> last) {
     public static Mono<TimelineMarks> of(SealedObjects objects, SystemIdentifier system) {
         return objects.names(ObjectNames.abandonedPrefix(system))
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
-                .ofType(CatalogName.TimelineMark.class)
+                .ofType(TimelineMark.class)
                 // Names are listed in order, so the highest number stays.
-                .collectMap(CatalogName.TimelineMark::timeline)
+                .collectMap(TimelineMark::timeline)
                 .flatMapIterable(Map::values)
                 .transform(inTurn(name -> read(objects, name).map(mark -> Map.entry(name.timeline(), mark)), 1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue)
                 .map(TimelineMarks::new);
     }
 
-    private static Mono<Mark> read(SealedObjects objects, CatalogName.TimelineMark name) {
+    private static Mono<Mark> read(SealedObjects objects, TimelineMark name) {
         return objects.verified(name.objectName())
                 .map(facts -> new Mark(
                         name.number(), facts.text("written").map(UtcTime::parse).orElse(null)))

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.catalog.names;
 
-import io.tidemark.pipeline.wal.heap.CatalogChange;
-import io.tidemark.pipeline.wal.heap.CatalogRow;
-import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.BlockReference;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
+import io.tidemark.pipeline.wal.heap.CatalogRow;
+import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;

@@ -8,7 +8,6 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
-
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.util.ArrayList;

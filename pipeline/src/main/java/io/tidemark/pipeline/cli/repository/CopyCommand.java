@@ -31,7 +31,7 @@ import reactor.core.publisher.Mono;
 @Command(
         name = "copy",
         description =
-                "Fills a repository from another one of the same cluster, never from pg_wal: keyset generations, WAL, backups. "
+                "Fills a repository from another one of the same cluster, never from pg_wal: keyset generations, WAL, backups, holds. "
                         + "Every object is checked on the way, nothing is overwritten, and a run that was interrupted goes "
                         + "on where it ended. A new repository is made by `tidemark init` first.",
         footer = {
@@ -136,6 +136,7 @@ public final class CopyCommand implements Verb {
             lines.add("  there already " + report.present() + ", sealed another time");
         }
         report.backups().forEach(label -> lines.add("  backup        " + label));
+        report.holds().forEach(change -> lines.add("  hold          " + change));
         report.notCopied().forEach(why -> lines.add("  left out      " + Printable.of(why)));
         report.problems().stream()
                 .limit(SHOWN)
@@ -155,6 +156,7 @@ public final class CopyCommand implements Verb {
         json.addProperty("bytes", report.bytes());
         json.addProperty("present", report.present());
         json.add("backups", texts(report.backups()));
+        json.add("holds", texts(report.holds()));
         json.add("notCopied", texts(report.notCopied()));
         json.add("problems", texts(report.problems()));
         json.addProperty("problemCount", report.problemCount());

@@ -59,6 +59,7 @@ public final class ExpireText {
                         + (report.problems().isEmpty() && report.refusedCount() == 0
                                 ? ""
                                 : "; not all could go: `tidemark expire` says why"));
+                report.left().forEach(why -> lines.add("                not expired: " + Printable.of(why)));
             } else {
                 lines.add("  expiry        repository \"" + expired.repository() + "\": nothing was removed: "
                         + Printable.of(ErrorText.inOneLine(failure))

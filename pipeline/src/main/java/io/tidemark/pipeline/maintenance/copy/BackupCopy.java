@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.copy;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -11,6 +12,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -36,11 +38,17 @@ final class BackupCopy {
     private final SystemIdentifier system;
     private final ManifestLine.Header header;
     private final BackupClosure closure;
+    /** The backup's timeline and the later ones, which have its last segment if a promotion came in that segment. */
+    private final List<TimelineId> timelines;
 
     BackupCopy(Route route, SystemOf system, Backup backup, ManifestLine.Header header) {
         this.route = route;
         this.system = system.system();
         this.header = header;
+        this.timelines = system.timelines().stream()
+                .map(RootInfo.Timeline::timeline)
+                .filter(one -> one.compareTo(header.timeline()) >= 0)
+                .toList();
         this.closure =
                 new BackupClosure(route.from(), system, backup, route.to().store());
     }
@@ -137,10 +145,14 @@ final class BackupCopy {
      * target.
      */
     private Flux<StoredObject> ownWal() {
+        return Flux.fromIterable(timelines).transform(inTurn(this::ownWal));
+    }
+
+    private Flux<StoredObject> ownWal(TimelineId timeline) {
         WalSegmentSize size = header.cluster().segmentSize();
-        WalSegmentName first = WalSegmentName.of(header.timeline(), header.redo(), size);
-        WalSegmentName last =
-                WalSegmentName.of(header.timeline(), header.stop().lsn().plus(-1), size);
+        WalSegmentName last = WalSegmentName.of(timeline, header.stop().lsn().plus(-1), size);
+        WalSegmentName first =
+                timeline.equals(header.timeline()) ? WalSegmentName.of(timeline, header.redo(), size) : last;
         return Flux.<WalSegmentName, WalSegmentName>generate(() -> first, (segment, sink) -> {
                     if (segment.compareTo(last) > 0) {
                         sink.complete();

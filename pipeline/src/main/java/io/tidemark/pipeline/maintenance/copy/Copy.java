@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Copies to one repository what another repository of the same cluster has and it lacks. The order is: keyset generations,
- * pg_tde's keys ("captures"), WAL, then for each backup its packs and last its manifest. So the target is usable whenever the
+ * pg_tde's keys ("captures"), WAL, holds, then for each backup its packs and last its manifest. So the target is usable whenever the
  * copy ends, and another run continues from there. Nothing is overwritten. An object that cannot be copied is reported, and the
  * rest is still copied.
  */
@@ -63,6 +63,7 @@ public final class Copy {
             return systems(route)
                     .transform(inTurn(
                             system -> route.planned(beforeBackups(route, system))
+                                    .then(new HoldCopy(route, system.system()).plan())
                                     .then(backups(route, system, BackupCopy::plan)),
                             1))
                     .then(Mono.fromSupplier(() -> report(route)));
@@ -81,6 +82,7 @@ public final class Copy {
                     .thenMany(systems(route))
                     .transform(inTurn(
                             system -> route.copied(beforeBackups(route, system))
+                                    .then(new HoldCopy(route, system.system()).run())
                                     .then(backups(route, system, BackupCopy::run)),
                             1))
                     .then(Mono.fromSupplier(() -> report(route)));

@@ -12,6 +12,7 @@ import java.util.List;
 final class CopyCount {
     private final Progress progress;
     private final List<String> backups = new ArrayList<>();
+    private final List<String> holds = new ArrayList<>();
     private final List<String> notCopied = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private long objects;
@@ -47,6 +48,10 @@ final class CopyCount {
         backups.add(label.value());
     }
 
+    synchronized void hold(String change) {
+        holds.add(change);
+    }
+
     synchronized void leftOut(BackupLabel label, String why) {
         notCopied.add(label + ": " + why);
     }
@@ -59,6 +64,6 @@ final class CopyCount {
     }
 
     synchronized CopyReport report(String from, String to) {
-        return new CopyReport(from, to, objects, bytes, present, backups, notCopied, problems, problemCount);
+        return new CopyReport(from, to, objects, bytes, present, backups, holds, notCopied, problems, problemCount);
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
  * @param bytes their size, sealed
  * @param present objects that were already there when they were put, or are sealed differently there
  * @param backups that the copy made complete in the target
+ * @param holds the backups that the copy held or released in the target
  * @param notCopied backups that need no copy, with the reason
  * @param problems objects that could not be copied because they are damaged, forged or in conflict; the first {@value
  *     #MOST_NAMED}
@@ -21,6 +22,7 @@ public record CopyReport(
         long bytes,
         long present,
         List<String> backups,
+        List<String> holds,
         List<String> notCopied,
         List<String> problems,
         long problemCount) {
@@ -28,6 +30,7 @@ public record CopyReport(
 
     public CopyReport {
         backups = List.copyOf(backups);
+        holds = List.copyOf(holds);
         notCopied = List.copyOf(notCopied);
         problems = List.copyOf(problems);
     }

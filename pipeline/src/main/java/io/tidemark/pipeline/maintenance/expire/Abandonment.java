@@ -3,9 +3,9 @@ package io.tidemark.pipeline.maintenance.expire;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
@@ -136,7 +136,7 @@ public final class Abandonment {
         }
         String line = "{\"format\":1,\"timeline\":" + timeline.number() + ",\"number\":" + number + ",\"abandoned\":"
                 + (number % 2 == 1) + "}\n";
-        ObjectName name = new CatalogName.TimelineMark(found.system().system(), timeline, number).objectName();
+        ObjectName name = new TimelineMark(found.system().system(), timeline, number).objectName();
         return writer.put(found.repository(), name, "abandoned", line.getBytes(StandardCharsets.UTF_8))
                 .thenReturn(found.repository().name());
     }

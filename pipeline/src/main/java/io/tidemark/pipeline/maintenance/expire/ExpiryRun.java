@@ -120,7 +120,7 @@ final class ExpiryRun {
         return Flux.fromIterable(info.systems())
                 .transform(inTurn(
                         system -> new StaleBackups(repository, writer, deletion.mode())
-                                .givenUp(system, over())
+                                .givenUp(system, over(), clock.cautious())
                                 .doOnNext(labels -> givenUp.put(system.system(), labels)),
                         1))
                 .then();
@@ -309,6 +309,6 @@ final class ExpiryRun {
                 .filter(header -> header.cluster().systemIdentifier().equals(system.system()))
                 .forEach(headers::add);
         return new WalExpiry(repository, system, decision, headers, writer, deletion)
-                .run(policy.grace(), clock, over());
+                .run(policy.grace(), clock, over(), givenUp.getOrDefault(system.system(), List.of()));
     }
 }

@@ -4,10 +4,12 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.HoldChange;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.expiry.HoldState;
 import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Phase;
@@ -46,18 +48,37 @@ public final class Holds {
      */
     public Mono<HoldReport> hold(Repository repository, BackupLabel label) {
         return system(repository, label).flatMap(system -> {
-            BackupRemovals removals = new BackupRemovals(repository, system, writer);
-            byte[] content = ("{\"format\":1,\"label\":\"" + label + "\"}\n").getBytes(StandardCharsets.UTF_8);
-            return writer.put(repository, ObjectNames.hold(system, label), "hold", content)
-                    .then(removals.of(label))
-                    .flatMap(removal -> removal.phase() == Phase.MARKED
-                            ? removals.decide(label, removal.round(), Verdict.UNDO)
-                                    .map(verdict -> verdict == Verdict.UNDO ? Standing.BROUGHT_BACK : Standing.REMOVED)
-                            : Mono.just(removal.phase() == Phase.REMOVED ? Standing.REMOVED : Standing.HELD))
+            return HoldState.of(repository, system, label)
+                    // The first hold tells its time itself.
+                    .filter(before -> before.decided() > 0)
+                    .flatMap(before -> noteChange(repository, system, label, before))
+                    .then(writer.put(repository, ObjectNames.hold(system, label), "hold", content(label)))
+                    .then(bringBack(repository, system, label))
                     .flatMap(standing -> standing == Standing.REMOVED
                             ? Mono.just(new HoldReport(repository.name(), label, standing, List.of(), null))
                             : looked(repository, label, standing));
         });
+    }
+
+    /** Undoes the expiry of a backup whose hold is stored already. */
+    public Mono<Standing> bringBack(Repository repository, SystemIdentifier system, BackupLabel label) {
+        BackupRemovals removals = new BackupRemovals(repository, system, writer);
+        return removals.of(label)
+                .flatMap(removal -> removal.phase() == Phase.MARKED
+                        ? removals.decide(label, removal.round(), Verdict.UNDO)
+                                .map(verdict -> verdict == Verdict.UNDO ? Standing.BROUGHT_BACK : Standing.REMOVED)
+                        : Mono.just(removal.phase() == Phase.REMOVED ? Standing.REMOVED : Standing.HELD));
+    }
+
+    private Mono<Boolean> noteChange(
+            Repository repository, SystemIdentifier system, BackupLabel label, HoldState before) {
+        HoldChange change =
+                new HoldChange(system, label, before.next(writer.clock().instant()));
+        return writer.put(repository, change.objectName(), "hold", content(label));
+    }
+
+    private static byte[] content(BackupLabel label) {
+        return ("{\"format\":1,\"label\":\"" + label + "\"}\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -67,9 +88,9 @@ public final class Holds {
      */
     public Mono<HoldReport> release(Repository repository, BackupLabel label) {
         return system(repository, label)
-                .flatMap(system -> repository
-                        .store()
-                        .delete(ObjectNames.hold(system, label))
+                .flatMap(system -> HoldState.of(repository, system, label)
+                        .flatMap(before -> noteChange(repository, system, label, before))
+                        .then(repository.store().delete(ObjectNames.hold(system, label)))
                         .thenReturn(new HoldReport(repository.name(), label, Standing.RELEASED, List.of(), null)));
     }
 

@@ -33,22 +33,24 @@ final class StaleBackups {
 
     /**
      * @param over a backup whose deadline was before this time counts as interrupted
+     * @param passed a backup that keeps all WAL gets no grace time: it counts as interrupted if its deadline was before this time
      * @return all backups that are given up, now or earlier, and still have packs
      */
-    Mono<List<BackupLabel>> givenUp(SystemOf system, Instant over) {
+    Mono<List<BackupLabel>> givenUp(SystemOf system, Instant over, Instant passed) {
         return Flux.fromIterable(system.backups())
                 .filterWhen(backup -> switch (backup.state()) {
                     case ABANDONED -> Mono.just(backup.packs() > 0);
-                    case UNFINISHED -> givenUp(system.system(), backup.label(), over);
+                    case UNFINISHED -> givenUp(system.system(), backup.label(), over, passed);
                     case COMPLETE, REMOVED, UNREADABLE -> Mono.just(false);
                 })
                 .map(Backup::label)
                 .collectList();
     }
 
-    private Mono<Boolean> givenUp(SystemIdentifier system, BackupLabel label, Instant over) {
+    private Mono<Boolean> givenUp(SystemIdentifier system, BackupLabel label, Instant over, Instant passed) {
         return UnfinishedBackups.lastIntent(repository.objects(), system, label).flatMap(intent -> {
-            if (!new UnfinishedBackups.Live(label, intent.orElse(null)).isOver(over)) {
+            UnfinishedBackups.Live live = new UnfinishedBackups.Live(label, intent.orElse(null));
+            if (!live.isOver(live.needsAllWal() ? passed : over)) {
                 return Mono.just(false);
             }
             return mode == Expiry.Mode.DRY_RUN

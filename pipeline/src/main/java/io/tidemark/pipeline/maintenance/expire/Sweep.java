@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;

@@ -58,12 +58,13 @@ final class WalExpiry {
     }
 
     /** @param over see {@link UnfinishedBackups} */
-    Mono<Void> run(Duration grace, GraceClock clock, Instant over) {
+    Mono<Void> run(Duration grace, GraceClock clock, Instant over, List<BackupLabel> givenUp) {
         WalSegmentSize size = system.segmentSize();
         if (size == null) {
             return system.timelines().isEmpty() ? Mono.empty() : left("the size of its segments could not be read");
         }
         return UnfinishedBackups.of(repository.objects(), id(), over)
+                .map(live -> live.without(givenUp))
                 .zipWith(WalLedger.of(repository.objects(), id()))
                 .flatMap(both -> {
                     BackupLabel running = both.getT1().needsAllWal();

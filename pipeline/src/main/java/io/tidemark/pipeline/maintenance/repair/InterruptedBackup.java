@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.sinks.AccessRefused;
@@ -81,12 +82,17 @@ final class InterruptedBackup {
 
     /**
      * Deletes the backup unless a newer one uses it. A newer backup names it in its intent first and then looks for its
-     * manifest, so it cannot be overlooked.
+     * manifest, so it cannot be overlooked. Running backups are listed before manifests, so that one which ends in between is
+     * seen at least once.
      */
     private Mono<Void> unlessUsed(Repair.Mode mode, Instant now) {
         return UnfinishedBackups.of(repository.objects(), system, now).flatMap(live -> {
             BackupLabel user = live.userOf(label());
-            return user == null ? deleted(mode) : kept("backup " + user + " is running and may refer to its packs");
+            return user == null
+                    ? NeededPacks.of(repository, system, live, Set.of())
+                            .flatMap(needed ->
+                                    needed.hasAny(label()) ? kept("other backups refer to its packs") : deleted(mode))
+                    : kept("backup " + user + " is running and may refer to its packs");
         });
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +85,7 @@ public final class RetentionPolicy {
                 reasons.add(backup, "it is held");
             }
             if (reasons.keep(backup)) {
-                wal.add(new WalStretch(
-                        backup.system(), backup.timeline(), backup.redo(), backup.stop(), backup.label()));
+                wal.addAll(ownWal(backup, timelines));
             }
         }
         return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), since);
@@ -106,6 +106,22 @@ public final class RetentionPolicy {
             decision = decision.and(alone, line);
         }
         return decision;
+    }
+
+    /**
+     * Returns the WAL that makes a backup consistent. If its timeline was left in its last segment, only the next timeline has that
+     * segment whole.
+     */
+    private static List<WalStretch> ownWal(DatedBackup backup, List<KnownTimeline> timelines) {
+        return Stream.concat(
+                        Stream.of(backup.timeline()),
+                        timelines.stream()
+                                .filter(one -> one.isReachedFrom(backup))
+                                .map(KnownTimeline::timeline))
+                .distinct()
+                .map(timeline ->
+                        new WalStretch(backup.system(), timeline, backup.redo(), backup.stop(), backup.label()))
+                .toList();
     }
 
     private static boolean isOfTheFuture(DatedBackup backup, Instant now) {

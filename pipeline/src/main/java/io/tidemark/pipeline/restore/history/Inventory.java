@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
@@ -208,7 +209,7 @@ public final class Inventory {
             of(rival.system()).rivals().add(name, rival);
         } else if (name instanceof CatalogName.Again again) {
             add(again.original(), sizeBytes);
-        } else if (name instanceof CatalogName.TimelineMark mark) {
+        } else if (name instanceof TimelineMark mark) {
             of(mark.system()).hasMarks = true;
         } else if (name instanceof CatalogName.Manifest manifest) {
             of(manifest.system()).manifests().put(manifest.label(), sizeBytes);

@@ -215,6 +215,7 @@ public final class SpanSearch {
     private static @Nullable WalSegmentName newest(Inventory.OfSystem system) {
         return system.wal().values().stream()
                 .flatMap(runs -> runs.last().stream())
+                .filter(last -> !system.marks().abandoned().contains(last.timeline()))
                 .max(Comparator.naturalOrder())
                 .orElse(null);
     }

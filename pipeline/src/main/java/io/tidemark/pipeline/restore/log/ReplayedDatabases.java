@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.restore.log;
 
-import io.tidemark.pipeline.catalog.names.CatalogFiles;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.names.CatalogFiles;
 import io.tidemark.pipeline.catalog.names.CatalogLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.wal.WalEnd;

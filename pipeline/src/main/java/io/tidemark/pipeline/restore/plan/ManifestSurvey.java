@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;

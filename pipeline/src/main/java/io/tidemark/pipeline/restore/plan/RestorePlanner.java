@@ -254,8 +254,7 @@ public final class RestorePlanner {
                 log(cluster, choice, branch, asFound),
                 cluster.redosOn(choice.path()),
                 branch.wal().end(cluster.segmentSize()));
-        boolean all =
-                branch.wal().through() != null && branch.wal().gaps().isEmpty();
+        boolean all = branch.wal().through() != null && branch.wal().gaps().isEmpty();
         return search.find(target).switchIfEmpty(all ? search.refusal(target) : Mono.empty());
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.postgres.StandbySettings;

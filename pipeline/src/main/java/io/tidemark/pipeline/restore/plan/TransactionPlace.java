@@ -53,7 +53,7 @@ record TransactionPlace(
                 .flatMap(branch -> {
                     ReplayedLog log =
                             new ReplayedLog(source, cluster.system(), timelines.size(), path, branch, asFound);
-                    boolean all = branch.wal().gaps().isEmpty() ;
+                    boolean all = branch.wal().gaps().isEmpty();
                     return new TargetSearch(
                                     log, cluster.redosOn(path), branch.wal().end(timelines.size()))
                             .find(request.target())

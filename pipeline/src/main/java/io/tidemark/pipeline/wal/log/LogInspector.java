@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.wal.log;
 
-import picocli.CommandLine.Parameters;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.SegmentReport;

@@ -19,7 +19,6 @@ public sealed interface XactData extends MainData {
         return ChangedRows.include(record, database, oid);
     }
 
-
     /** The end of a transaction, or of a prepared one: then {@link Completion#prepared} says which. */
     record Commit(Completion completion) implements XactData {}
 

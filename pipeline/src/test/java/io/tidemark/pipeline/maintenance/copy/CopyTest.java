@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
@@ -60,7 +60,7 @@ final class CopyTest {
 
     @Test
     void markOfAnAbandonedTimeline_isCopied() {
-        ObjectName mark = new CatalogName.TimelineMark(Fixture.SYSTEM, TimelineId.of(2), 1).objectName();
+        ObjectName mark = new TimelineMark(Fixture.SYSTEM, TimelineId.of(2), 1).objectName();
         fixture.put(mark, "abandoned", new byte[] {1});
 
         assertThat(copy(fixture.store, target).problems()).isEmpty();

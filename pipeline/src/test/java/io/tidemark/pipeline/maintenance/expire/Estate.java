@@ -68,8 +68,11 @@ final class Estate {
     final MovedClock clock = new MovedClock();
     /** How many damaged blocks the next backups have. */
     int badBlocks;
+    /** The timeline of the next segments and backups. */
+    TimelineId timeline = TimelineId.FIRST;
 
     private int segment = 1;
+
     private int made;
     private final Map<BackupLabel, List<ManifestLine.Pack>> packs = new HashMap<>();
 
@@ -143,7 +146,17 @@ final class Estate {
     }
 
     void archive(int number) {
-        put(ObjectNames.segment(SYSTEM, name(number)), Facts.WAL, new byte[] {(byte) number});
+        put(ObjectNames.segment(SYSTEM, name(number).withTimeline(timeline)), Facts.WAL, new byte[] {(byte) number});
+    }
+
+    /** Goes on with timeline 2, which begins in the last segment that was archived. */
+    void promote(String at) {
+        timeline = TimelineId.of(2);
+        put(
+                ObjectNames.history(SYSTEM, timeline),
+                "history",
+                ("1\t" + at + "\tpromoted\n").getBytes(StandardCharsets.UTF_8));
+        archive(segment - 1);
     }
 
     static WalSegmentName name(int number) {
@@ -213,7 +226,7 @@ final class Estate {
                 new ClusterFacts(SYSTEM, 17, 1700, 202406281, SIZE, 8192, 8192, 131072, 1),
                 new Node("db1"),
                 BackupOrigin.PRIMARY,
-                TimelineId.FIRST,
+                timeline,
                 redo,
                 new WalPoint(redo, start),
                 new WalPoint(name(segment - 1).start(SIZE).plus(0x120), clock.now),

@@ -3,12 +3,18 @@ package io.tidemark.pipeline.maintenance.expire;
 import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.cli.repository.ExpireText;
 import io.tidemark.pipeline.config.RetentionRules;
+import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
+import io.tidemark.pipeline.maintenance.repair.Repair;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
+import io.tidemark.sinks.testing.MeddlingStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -145,6 +151,88 @@ final class ExpiryTest {
         estate.days(1);
         estate.expire(policy);
         assertThat(estate.segments()).doesNotContain(10);
+    }
+
+    /** The backup of a standby does not say which WAL it needs. */
+    @Test
+    void failedBackupOfAStandby_keepsNoWal_onceALaterBackupHasEnded() {
+        estate.backup(null);
+        estate.intent(estate.label(), null, null, List.of());
+        estate.days(2);
+
+        ExpiryReport report = estate.expire(Estate.keepLast(1, WEEK));
+
+        assertThat(report.left()).isEmpty();
+        // 48 segments are older than the kept backup. The two expired backups still have two each.
+        assertThat(report.expiredSegments()).isEqualTo(44);
+    }
+
+    @Test
+    void walThatMustStayForAnUnfinishedBackup_isNamedInTheReportOfABackup() {
+        estate.days(2);
+        BackupLabel running = estate.label();
+        estate.intent(running, null, null, List.of());
+
+        ExpiryReport report = estate.expire(Estate.keepLast(1, WEEK));
+
+        assertThat(ExpireText.lines(List.of(new BackupOperation.Expired("a", report, null))))
+                .anyMatch(line -> line.contains(running.value()));
+    }
+
+    /** The standby's primary was promoted in the backup's last segment, so only the new timeline has that segment. */
+    @Test
+    void heldBackup_keepsItsLastSegment_thatOnlyTheNextTimelineHas() {
+        BackupLabel held = estate.backup(null);
+        new Holds(Estate.COMPRESS, "test", estate.clock)
+                .hold(estate.repository, held)
+                .block();
+        estate.store.uproot(ObjectNames.segment(Estate.SYSTEM, Estate.name(2)).value());
+        estate.promote("0/2000200");
+        estate.days(3);
+
+        estate.expire(Estate.keepLast(1, Duration.ZERO));
+
+        assertThat(estate.segments()).doesNotContain(10);
+        assertThat(estate.missing(held)).isEmpty();
+    }
+
+    @Test
+    void backupsOfATrial_doNotPushOutThoseOfProduction() {
+        estate.backup(null);
+        estate.hours(2);
+        estate.promote("0/4000200");
+        estate.timeline = TimelineId.FIRST;
+        estate.hours(2);
+        BackupLabel production = estate.backup(null);
+        estate.hours(2);
+        estate.timeline = TimelineId.of(2);
+        estate.days(2);
+
+        ExpiryReport report = estate.expire(Estate.keepLast(1, Duration.ZERO));
+
+        assertThat(fates(report)).containsEntry(production, Fate.KEPT);
+        assertThat(estate.missing(production)).isEmpty();
+        assertThat(estate.has(ObjectNames.segment(Estate.SYSTEM, Estate.name(10))))
+                .isTrue();
+    }
+
+    @Test
+    void repair_keepsThePacksOfAnInterruptedBackup_thatAResumedOneCompletesMeanwhile() {
+        BackupLabel interrupted = estate.label();
+        estate.intent(interrupted, null, estate.next(), List.of());
+        estate.pack(interrupted, null);
+        estate.hours(7);
+        BackupLabel resumed = estate.label();
+        estate.intent(resumed, null, estate.next(), List.of(interrupted));
+        estate.pack(resumed, interrupted);
+        Repository meddled =
+                estate.open(new MeddlingStore(estate.store, "manifest", () -> estate.publish(resumed, null)));
+
+        new Repair(Estate.COMPRESS, "test", estate.clock, Repair.Mode.REMOVE)
+                .run(meddled, WEEK)
+                .block();
+
+        assertThat(estate.missing(resumed)).isEmpty();
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.maintenance.expire;
+package io.tidemark.pipeline.catalog.holdings;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  * The packs of one system that are still needed: those that manifests name, and all packs that running backups may use. Needs
  * one bit for each pack.
  */
-final class NeededPacks {
+public final class NeededPacks {
     private static final int AT_ONCE = 4;
 
     private final Map<BackupLabel, BitSet> named = new HashMap<>();
@@ -41,7 +41,7 @@ final class NeededPacks {
      *     manifest
      * @return fails if a manifest cannot be opened, because then nobody knows which packs it names
      */
-    static Mono<NeededPacks> of(
+    public static Mono<NeededPacks> of(
             Repository repository, SystemIdentifier system, UnfinishedBackups live, Set<BackupLabel> removed) {
         NeededPacks needed = new NeededPacks(live);
         return RemovalMarks.of(repository.objects(), system)
@@ -73,7 +73,12 @@ final class NeededPacks {
         named.computeIfAbsent(pack.label(), label -> new BitSet()).set(pack.number());
     }
 
-    boolean has(BackupLabel label, int number) {
+    /** Whether any pack of this label is needed. */
+    public boolean hasAny(BackupLabel label) {
+        return used.contains(label) || named.containsKey(label);
+    }
+
+    public boolean has(BackupLabel label, int number) {
         BitSet numbers = named.get(label);
         return used.contains(label) || numbers != null && numbers.get(number);
     }

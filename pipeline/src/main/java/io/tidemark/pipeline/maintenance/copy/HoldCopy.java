@@ -1,0 +1,120 @@
+package io.tidemark.pipeline.maintenance.copy;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.HoldChange;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.expiry.HoldState;
+import io.tidemark.pipeline.maintenance.expire.HoldReport;
+import io.tidemark.pipeline.maintenance.expire.Holds;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Carries holds and their release into the target. If the two repositories differ about a backup, the later decision counts, and a
+ * hold wins if both are equally old. So a hold that only the target has stays, unless the source has released the backup since.
+ */
+final class HoldCopy {
+
+    private final Route route;
+    private final SystemIdentifier system;
+
+    HoldCopy(Route route, SystemIdentifier system) {
+        this.route = route;
+        this.system = system;
+    }
+
+    /** What is to be done about one backup. */
+    private record Step(BackupLabel label, HoldState source, HoldState target) {
+
+        /** A hold that tells no time is never released by a copy. */
+        boolean isDue() {
+            return source.held()
+                    ? target.held() || source.decided() >= target.decided()
+                    : source.decided() > target.decided() && (!target.held() || target.decided() > 0);
+        }
+
+        /** The objects that the target lacks. */
+        Flux<StoredObject> objects() {
+            return Flux.fromIterable(source.objects())
+                    .filter(object -> target.objects().stream()
+                            .noneMatch(there -> there.name().equals(object.name())));
+        }
+    }
+
+    /** Counts what would be done. */
+    Mono<Void> plan() {
+        return steps().transform(inTurn(step -> route.planned(step.objects()).doOnSuccess(done -> tell(step))))
+                .then();
+    }
+
+    /** Runs before the backups are copied, so that no expiry finds a held backup without its hold. */
+    Mono<Void> run() {
+        return steps().transform(inTurn(step ->
+                        step.source().held() ? route.copied(step.objects()).then(held(step)) : released(step)))
+                .then();
+    }
+
+    private Flux<Step> steps() {
+        return route.from()
+                .objects()
+                .names(ObjectNames.holdPrefix(system))
+                .filter(name -> route.share().isWhole())
+                .mapNotNull(name -> label(ObjectNames.parse(name).orElse(null)))
+                .distinctUntilChanged()
+                .transform(inTurn(label -> Mono.zip(
+                        HoldState.of(route.from(), system, label),
+                        HoldState.of(route.to(), system, label),
+                        (source, target) -> new Step(label, source, target))))
+                .filter(Step::isDue);
+    }
+
+    private static @Nullable BackupLabel label(@Nullable CatalogName name) {
+        if (name instanceof CatalogName.Hold hold) {
+            return hold.label();
+        }
+        return name instanceof HoldChange change ? change.label() : null;
+    }
+
+    private Mono<Void> held(Step step) {
+        ObjectName hold = ObjectNames.hold(system, step.label());
+        return route.to()
+                .store()
+                .stat(hold)
+                .switchIfEmpty(Mono.fromRunnable(() ->
+                        route.count().problem(hold, "it cannot be read: hold the backup with tidemark expire --hold")))
+                .flatMap(there -> new Holds(route.compress(), route.tool(), route.clock())
+                        .bringBack(route.to(), system, step.label()))
+                .filter(standing -> standing != HoldReport.Standing.REMOVED)
+                .doOnNext(standing -> tell(step))
+                .then();
+    }
+
+    /** Deletes first. If the note were there and the hold still too, the next copy would take that for a later hold. */
+    private Mono<Void> released(Step step) {
+        ObjectName hold = ObjectNames.hold(system, step.label());
+        return (step.target().held() ? route.to().store().delete(hold) : Mono.<Void>empty())
+                .doOnSuccess(done -> tell(step))
+                .then(route.copied(step.objects()))
+                .onErrorResume(
+                        AccessRefused.class,
+                        why -> Mono.fromRunnable(() -> route.count()
+                                .problem(
+                                        hold,
+                                        "the backup was released, but stays held in " + route.to() + ": "
+                                                + why.getMessage())));
+    }
+
+    private void tell(Step step) {
+        if (step.source().held() != step.target().held()) {
+            route.count().hold(step.label() + (step.source().held() ? ": held" : ": released"));
+        }
+    }
+}

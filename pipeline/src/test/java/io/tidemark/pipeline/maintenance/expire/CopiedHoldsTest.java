@@ -1,0 +1,98 @@
+package io.tidemark.pipeline.maintenance.expire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A copy carries holds, and their release, into the second repository. */
+final class CopiedHoldsTest {
+
+    private final Estate estate = new Estate();
+    private final Repository first = estate.repository;
+    private final Repository second = estate.open(estate.twin());
+    private final Holds holds = new Holds(Estate.COMPRESS, "test", estate.clock);
+    private final BackupLabel old = estate.backup(null);
+
+    CopiedHoldsTest() {
+        estate.days(2);
+    }
+
+    @Test
+    void heldBackup_doesNotExpireInTheSecondRepository_untilItIsReleased() {
+        holds.hold(first, old).block();
+        copy(first, second);
+        assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
+
+        holds.release(first, old).block();
+        copy(first, second);
+        assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
+    }
+
+    @Test
+    void backupThatHasExpiredInTheSecondRepository_comesBack() {
+        copy(first, second);
+        assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
+
+        holds.hold(first, old).block();
+        copy(first, second);
+
+        assertThat(RemovalMarks.of(second.objects(), Estate.SYSTEM, old).block().phase())
+                .isEqualTo(RemovalMarks.Phase.KEPT);
+    }
+
+    @Test
+    void holdOfTheSecondRepositoryAlone_stays_alsoAfterAnEarlierRelease() {
+        copy(first, second);
+        holds.hold(second, old).block();
+        copy(first, second);
+        assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
+
+        estate.hours(1);
+        holds.hold(first, old).block();
+        holds.release(first, old).block();
+        estate.hours(1);
+        holds.hold(second, old).block();
+        copy(first, second);
+        assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
+    }
+
+    @Test
+    void release_isNotUndoneByARepositoryThatMissedIt() {
+        holds.hold(first, old).block();
+        copy(first, second);
+        holds.release(first, old).block();
+
+        copy(second, first);
+
+        assertThat(fateIn(first)).isEqualTo(Fate.EXPIRED);
+    }
+
+    private void copy(Repository from, Repository to) {
+        assertThat(estate.copying()
+                        .run(from, to, Share.WHOLE, Progress.silent())
+                        .block()
+                        .problems())
+                .isEmpty();
+    }
+
+    private Fate fateIn(Repository repository) {
+        return new Expiry(
+                        Estate.keepLast(1, Duration.ofDays(7)),
+                        Estate.COMPRESS,
+                        "test",
+                        estate.clock,
+                        Expiry.Mode.EXPIRE)
+                .run(repository)
+                .block()
+                .backups()
+                .get(0)
+                .fate();
+    }
+}
