@@ -44,7 +44,7 @@ final class DatabasesAtTheTargetTest {
             for (String name : List.of("shop", "staging", "pattern", "doomed", "slow")) {
                 Cluster.execute(session, "CREATE DATABASE " + name + " STRATEGY file_copy");
                 try (Connection own = connect(server, name)) {
-                    Cluster.execute(own, "CREATE TABLE t AS SELECT '" + name + "' AS origin");
+                    Cluster.execute(own, "CREATE TABLE t USING heap AS SELECT '" + name + "' AS origin");
                 }
             }
             cluster.backup(server);

@@ -64,6 +64,7 @@ final class TrialTimelineTest {
             cluster.destroy(trial);
             cluster.run("expire", KEEP_ONE);
             cluster.run("timeline", "--abandon", "2");
+            assertThat(cluster.run("timeline").output()).contains("timeline 2 (abandoned)");
             cluster.run("expire", KEEP_ONE);
             assertThat(cluster.recovered(cluster.restore("copy")))
                     .isEqualTo(ledger.last().state());

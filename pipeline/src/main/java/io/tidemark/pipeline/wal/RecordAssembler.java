@@ -3,7 +3,6 @@ package io.tidemark.pipeline.wal;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.engine.operation.BackupOperation.Wish;
 import io.tidemark.pipeline.wal.SelectiveReading.Wanted;
 import java.nio.ByteBuffer;
 import java.util.List;

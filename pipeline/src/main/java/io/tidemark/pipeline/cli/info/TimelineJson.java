@@ -32,17 +32,20 @@ final class TimelineJson {
         json.addProperty("recoverableFrom", time(map.unbrokenSince().orElse(null)));
         json.addProperty("recoverableUntil", time(map.newest().map(Span::until).orElse(null)));
         json.addProperty("lastCommit", time(map.lastCommit().orElse(null)));
-        json.add("timelines", array(map.lanes(), TimelineJson::of));
+        json.add("timelines", array(map.lanes(), lane -> of(map, lane)));
         JsonArray doubts = new JsonArray();
         map.doubts().forEach(doubts::add);
         json.add("doubts", doubts);
         return json;
     }
 
-    private static JsonObject of(Lane lane) {
+    private static JsonObject of(RecoveryMap map, Lane lane) {
         JsonObject json = new JsonObject();
         json.addProperty("system", lane.system().toString());
         json.addProperty("timeline", lane.timeline().number());
+        if (map.isAbandoned(lane)) {
+            json.addProperty("abandoned", true);
+        }
         Fork fork = lane.fork();
         if (fork != null) {
             json.addProperty("parent", fork.parent().number());

@@ -80,6 +80,7 @@ final class TimelineText {
         Fork fork = lane.fork();
         return "timeline " + lane.timeline().number()
                 + (map.hasManySystems() ? " of system " + lane.system() : "")
+                + (map.isAbandoned(lane) ? " (abandoned)" : "")
                 + (fork == null
                         ? ""
                         : ", goes on from timeline " + fork.parent().number() + " at " + TIME.format(fork.left())

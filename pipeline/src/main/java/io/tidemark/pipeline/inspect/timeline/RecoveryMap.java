@@ -10,8 +10,10 @@ import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +23,18 @@ import org.jspecify.annotations.Nullable;
  * @param at when the repository was read
  * @param lanes one for each timeline: the oldest cluster first, and within it the lowest timeline
  * @param doubts messages about what could not be found out
+ * @param abandoned the timelines that a person has abandoned
  */
-public record RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
+public record RecoveryMap(
+        Instant at, List<Lane> lanes, List<String> doubts, Map<SystemIdentifier, Set<TimelineId>> abandoned) {
+
+    /** Without abandoned timelines. */
+    public RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
+        this(at, lanes, doubts, Map.of());
+    }
+
     public RecoveryMap {
+        abandoned = Map.copyOf(abandoned);
         lanes = List.copyOf(lanes);
         doubts = List.copyOf(doubts);
     }
@@ -131,9 +142,13 @@ public record RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
      */
     public record KeyRotation(Instant at, Node node, String provider, String key) {}
 
-    /** Returns the newest timeline of the newest cluster; empty if the repository has none. */
+    /** Returns the newest timeline of the newest cluster that is not abandoned; empty if the repository has none. */
     public Optional<Lane> current() {
-        return lanes.isEmpty() ? Optional.empty() : Optional.of(lanes.get(lanes.size() - 1));
+        return lanes.stream().filter(lane -> !isAbandoned(lane)).reduce((older, newer) -> newer);
+    }
+
+    public boolean isAbandoned(Lane lane) {
+        return abandoned.getOrDefault(lane.system(), Set.of()).contains(lane.timeline());
     }
 
     /** Returns the newest period that can be restored on the newest timeline. */

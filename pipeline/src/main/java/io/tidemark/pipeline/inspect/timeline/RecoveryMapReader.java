@@ -4,11 +4,17 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -46,8 +52,23 @@ public final class RecoveryMapReader {
                                 system ->
                                         system(repository, system).map(lanes -> KeyRotations.into(lanes, both.getT2())),
                                 1))
-                        .collectList())
-                .map(this::joined);
+                        .collectList()
+                        .map(this::joined)
+                        .flatMap(map -> withDecisions(repository, both.getT1(), map)));
+    }
+
+    /** Adds which timelines are abandoned, and a doubt if a restore would ask which one is production. */
+    private static Mono<RecoveryMap> withDecisions(Repository repository, RootInfo info, RecoveryMap map) {
+        List<String> doubts = new ArrayList<>(map.doubts());
+        return Flux.fromIterable(info.systems())
+                .transform(inTurn(system -> TimelinesInUse.of(repository, system)
+                        // The lanes already show a missing history file or backup.
+                        .onErrorComplete(why -> why instanceof IntegrityFailed || why instanceof RefusedForSafety)
+                        .doOnNext(inUse ->
+                                inUse.parallel().forEach(one -> doubts.add("which timeline is production: " + one)))
+                        .map(inUse -> Map.entry(system.system(), Set.copyOf(inUse.abandoned())))))
+                .collectMap(Map.Entry::getKey, Map.Entry::getValue)
+                .map(abandoned -> new RecoveryMap(map.at(), map.lanes(), doubts, abandoned));
     }
 
     private Mono<SystemLanes> system(Repository repository, SystemOf system) {

@@ -107,7 +107,8 @@ public record RestoreLines(String command, RecoveryMap map) {
     private TimelineId along(Lane lane, Instant moment) {
         TimelineId newest = lane.timeline();
         for (Lane other : map.lanes()) {
-            if (left(lane, other).filter(left -> !left.isBefore(moment)).isPresent()) {
+            if (!map.isAbandoned(other)
+                    && left(lane, other).filter(left -> !left.isBefore(moment)).isPresent()) {
                 newest = other.timeline();
             }
         }

@@ -4,7 +4,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.SelectiveReading;
-import io.tidemark.pipeline.wal.SelectiveReading.Wanted;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
