@@ -1,6 +1,7 @@
 package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class Accidents {
         }
     }
 
-    /** A server that was once restored asks the archive when it is promoted, so the archive must answer. */
+    /** A server asks the archive when it is promoted, so the archive must answer. */
     static boolean mayPromote(History history) {
         return history.isHealthy() || history.production().outage() == Production.Outage.ARCHIVING;
     }
@@ -45,8 +46,9 @@ final class Accidents {
     /** Starts production as a standby and promotes it, so that it goes on with a new timeline. */
     static void promote(History history) throws SQLException, IOException {
         Production production = history.production();
-        // The WAL that the archive lacks is in pg_wal, as after a crash.
-        Cluster.execute(production.session(), "ALTER SYSTEM SET restore_command = ''");
+        // The server asks the archive which timeline numbers are taken.
+        Product product = production.cluster().product();
+        Cluster.execute(production.session(), "ALTER SYSTEM SET restore_command = '%s archive-get --config %s %%f %%p'".formatted(product.launcher(), product.configuration()));
         Cluster.execute(production.session(), "ALTER SYSTEM SET recovery_target_timeline = 'current'");
         production.crash();
         production.touch("standby.signal");
@@ -84,6 +86,29 @@ final class Accidents {
         standby.stopAtOnce();
         production.replaceBy(data);
         history.restart();
+    }
+
+    /** Somebody tries a restore with archiving on, and production goes on. Later the trial's timeline is declared abandoned. */
+    static void trial(History history) throws SQLException, IOException {
+        Production production = history.production();
+        Backups.online(history);
+        history.archiveEverything();
+        PostgresServer trial = new Restores(history).beside(production.newName("trial"), "--same-cluster");
+        production.linkConfiguration(trial.dataDirectory());
+        trial.start();
+        long timeline;
+        try (Connection session = trial.connect()) {
+            Cluster.awaitPromotion(session);
+            Cluster.execute(session, "DELETE FROM t0");
+            Cluster.execute(session, "SELECT pg_switch_wal()");
+            History.awaitArchiver(session);
+            timeline = CommitLedger.timeline(session);
+        }
+        production.cluster().destroy(trial);
+        Writes.rows(history);
+        history.archiveEverything();
+        new Restores(history).copy(Target.latest(history));
+        history.must(List.of("timeline", "--abandon", Long.toString(timeline)));
     }
 
     private static void catchUp(History history, Connection standby) throws SQLException {

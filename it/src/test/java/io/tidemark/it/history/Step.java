@@ -22,7 +22,8 @@ enum Step {
     CRASH(1, history -> true, Accidents::crash),
     PROMOTE(3, Accidents::mayPromote, Accidents::promote),
     FAIL_OVER(1, History::isHealthy, Accidents::failOver),
-    BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
+    TRIAL(1, History::isHealthy, Accidents::trial),
+BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),

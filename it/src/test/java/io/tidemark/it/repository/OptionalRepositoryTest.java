@@ -179,7 +179,7 @@ final class OptionalRepositoryTest {
         Path aside = near.resolveSibling("aside");
         Files.move(near, aside);
         try {
-            assertThat(cluster.recovered(cluster.restore("refilled", "--latest")))
+            assertThat(cluster.recovered(cluster.restore("refilled", "--latest", "--repository", "far")))
                     .isEqualTo(ledger.last().state());
         } finally {
             Files.move(aside, near);

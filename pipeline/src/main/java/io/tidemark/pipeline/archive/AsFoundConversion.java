@@ -142,7 +142,7 @@ public final class AsFoundConversion implements AutoCloseable {
     private Mono<Void> stored(AsFoundSegment found) {
         return asFound.history(found).flatMap(history -> {
             SegmentBody.Segment segment = new SegmentBody.Segment(
-                    found.segment(), found.extent(), found.name().node(), found.capture(), found);
+                    found.segment(), found.extent(), found.name().node(), found.capture(), found, null);
             WalFileName file = found.extent() == Extent.PARTIAL
                     ? new WalFileName.Partial(found.segment())
                     : new WalFileName.Segment(found.segment());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -56,7 +57,11 @@ final class OfferedFile {
         return name;
     }
 
-    long sizeBytes() {
+    Instant modified() {
+ return stamp.modified().toInstant();
+}
+
+long sizeBytes() {
         return stamp.sizeBytes();
     }
 

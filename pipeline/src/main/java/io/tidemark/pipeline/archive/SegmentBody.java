@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
+import io.tidemark.pipeline.catalog.log.SegmentEnding;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -58,13 +59,14 @@ final class SegmentBody {
      * @param node the server in whose pg_wal the segment was
      * @param capture name of the copy of pg_tde's key files that decrypted the segment; null if nothing in it was encrypted
      * @param asFound the object that the segment was decrypted from; null if it comes from pg_wal
+     * @param modified when the server last wrote to its file; null if that is not known
      */
     record Segment(
             WalSegmentName name,
             Extent extent,
             Node node,
             @Nullable CaptureName capture,
-            @Nullable AsFoundSegment asFound) {}
+            @Nullable AsFoundSegment asFound, @Nullable Instant modified) {}
 
     /** @param postgres major version of the server; 0 if it is not known */
     SegmentBody(SystemIdentifier system, int postgres, String tool, Clock clock, Compress compress, EventLog events) {
@@ -95,7 +97,7 @@ final class SegmentBody {
                     if (!told.getAndSet(true)) {
                         tell(segment, found);
                     }
-                    return inspected(facts(digest, segment, found), found, inspector.get());
+                    return inspected(facts(digest, segment, found), segment, found, inspector.get());
                 },
                 compress);
     }
@@ -170,11 +172,16 @@ final class SegmentBody {
      * Adds what the inspection of the records has found. For a newer server nothing is added, since its records may mean
      * something else.
      */
-    private static Facts inspected(Facts facts, SegmentReport found, @Nullable LogInspector inspector) {
+    private Facts inspected(Facts facts, Segment segment, SegmentReport found, @Nullable LogInspector inspector) {
         if (found.isOfNewerServer() || inspector == null) {
             return facts.with("inspected", 0);
         }
-        return LogFactsField.into(facts, inspector.facts(found.badRecords()));
+        Facts all = LogFactsField.into(facts, inspector.facts(found.badRecords()));
+        Instant modified = segment.modified();
+        if (!inspector.isSwitched()) {
+            return segment.extent() == Extent.WHOLE ? SegmentEnding.full(all) : all;
+        }
+        return modified != null && modified.isBefore(clock.instant()) ? SegmentEnding.switched(all, modified) : all;
     }
 
     /**

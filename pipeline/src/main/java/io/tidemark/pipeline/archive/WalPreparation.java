@@ -114,7 +114,7 @@ final class WalPreparation {
         return Mono.fromCallable(() -> LocalHistories.beside(file.path()).of(name.timeline()))
                 .subscribeOn(files)
                 .flatMap(history -> {
-                    SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, null, null);
+                    SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, null, null, null);
                     Supplier<Flux<ByteBuf>> found = () -> found(file, keys);
                     return segments.fault(
                             segment,
@@ -137,7 +137,7 @@ final class WalPreparation {
         SegmentKeys keys = offered.keys();
         WalState state = keys.state();
         CaptureName capture = state == WalState.PLAIN ? null : Captures.nameOf(keys.files());
-        SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, capture, null);
+        SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, capture, null, offered.file().modified());
         Supplier<Flux<ByteBuf>> found = () -> found(offered.file(), keys);
         WalFileName file = extent == Extent.WHOLE ? new WalFileName.Segment(name) : new WalFileName.Partial(name);
         if (state == WalState.AS_FOUND) {

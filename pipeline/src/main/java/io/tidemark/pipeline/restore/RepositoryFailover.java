@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,7 @@ final class RepositoryFailover {
         events.report(
                 Event.of(RestoreEvent.REPOSITORY_LOST).with("repository", lost).with("why", text(why)));
         return restore.plan(plan.request(), others, left)
+.doOnNext(next -> LaggingRepository.requireAsFar(plan.request(), next.draft(), plan.draft(), why))
                 .onErrorMap(SourceLost::isWhy, this::noTakeover)
                 .flatMap(next -> {
                     reportTakeover(lost, why, next);
@@ -96,7 +98,8 @@ final class RepositoryFailover {
     }
 
     private Throwable noTakeover(Throwable error) {
-        events.report(Event.of(RestoreEvent.NOT_TAKEN_OVER).with("why", text(error)));
+String hint = error instanceof TidemarkException ours ? ours.hint().map("; "::concat).orElse("") : "";
+        events.report(Event.of(RestoreEvent.NOT_TAKEN_OVER).with("why", text(error) + hint));
         failures.add(error);
         return firstFailure();
     }

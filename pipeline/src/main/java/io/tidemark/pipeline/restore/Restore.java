@@ -5,6 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -102,7 +103,11 @@ public final class Restore {
      *
      * @param opening opens the repository; each subscription opens it again
      */
-    public record Offer(String repository, Mono<RestoreSource> opening) {}
+    public record Offer(String repository, Requirement requirement, Mono<RestoreSource> opening) {
+        public Offer(String repository, Mono<RestoreSource> opening) {
+            this(repository, Requirement.REQUIRED, opening);
+        }
+    }
 
     /**
      * What a finished restore reports. All files are durable.
@@ -197,9 +202,18 @@ public final class Restore {
                             .collectList()
                             .map(Restore::bestFirst)
                             .delayUntil(drafts -> ParallelDrafts.requireNone(request, drafts))
+                            .doOnNext(drafts -> requireRequired(request, offers, drafts, failures))
                             .flatMap(drafts -> firstComplete(request, drafts, failures, before));
                 })
                 .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
+    }
+
+    /** Only a required repository has every segment that PostgreSQL has archived. */
+    private static void requireRequired(RestoreRequest request, List<Offer> offers, List<RestorePlan.Draft> drafts, List<Throwable> failures) {
+        List<String> required = offers.stream().filter(offer -> offer.requirement() == Requirement.REQUIRED).map(Offer::repository).toList();
+        if (!required.isEmpty() && !drafts.isEmpty() && drafts.stream().noneMatch(draft -> required.contains(draft.source().name()))) {
+            LaggingRepository.requireComplete(request, drafts.get(0), failures.get(0));
+        }
     }
 
     /** Joins what all repositories say about abandoned timelines, because one of them may have been away at that time. */
@@ -244,7 +258,8 @@ public final class Restore {
             List<RestorePlan.Draft> drafts,
             List<Throwable> failures,
             @Nullable Unfinished before) {
-        PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
+        int ofDrafts = failures.size();
+PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
         return Flux.fromIterable(drafts)
                 .transform(inTurn(draft -> completion
                         .complete(draft, drafts, failures)
@@ -253,6 +268,11 @@ public final class Restore {
                             return Mono.empty();
                         })))
                 .next()
+                .doOnNext(plan -> {
+                    if (plan.draft() != drafts.get(0)) {
+                        LaggingRepository.requireAsFar(request, plan.draft(), drafts.get(0), failures.get(ofDrafts));
+                    }
+                })
                 .switchIfEmpty(Mono.error(() -> firstOf(failures)));
     }
 

@@ -41,7 +41,7 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
      * @param backups how many backups can be restored to the newest moment
      * @param lastBackup when the newest of these backups ended; null if there is none
      * @param from the earliest moment of the period; null without a backup
-     * @param until when the last segment before the first gap was archived. All that it holds was committed before. Null
+     * @param until when the last segment before the first gap ended. All that it holds was committed by then. Null
      *     without a backup
      * @param missing the first missing segment of each gap after {@code until}, at most 20. Empty if no newer WAL is there
      * @param newestWal the last segment; null if there is none

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.sinks.StoreUnavailable;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
 
 /**
  * Two repositories after a failover. The old primary went on for a while, and archived into the repository "oslo", which knows
@@ -71,5 +75,19 @@ final class LaggingRepositoryTest {
                         .withTarget(new RecoveryTarget.Position(Lsn.parse("0/6000010")))))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("several timelines: 1, 2");
+    }
+
+    @Test
+    void optionalRepository_isNotTakenForComplete_whileTheRequiredOneIsAway() {
+        Restore.Offer away = new Restore.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
+        Restore.Offer optional = new Restore.Offer("oslo", Requirement.OPTIONAL, Mono.just(oslo.source("oslo", oslo.store())));
+        RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
+
+        assertThatThrownBy(() -> Running.restore().plan(latest, List.of(away, optional)).block())
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("may not have the last commits")
+                .hasMessageContaining("no route");
+        assertThat(Running.restore().plan(latest, List.of(optional)).block()).as("as with --repository oslo").isNotNull();
+        assertThat(Running.restore().plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)).block()).isNotNull();
     }
 }

@@ -65,7 +65,7 @@ final class RepositoryFailoverTest {
         small(NEW).store(paris);
         small(NEW).store(oslo);
         paris.wal(1, 4, 6);
-        oslo.wal(1, 4, 5);
+        oslo.wal(1, 4, 6);
         SortedMap<String, String> expected = undisturbed(oslo);
 
         int takenOver = 0;
@@ -81,7 +81,7 @@ final class RepositoryFailoverTest {
             takenOver++;
             assertThat(tree(target)).isEqualTo(expected);
             assertThat(restoreCommand())
-                    .contains("--repository oslo --through 000000010000000000000005")
+                    .contains("--repository oslo --through 000000010000000000000006")
                     .doesNotContain("paris");
         }
 
@@ -89,11 +89,24 @@ final class RepositoryFailoverTest {
     }
 
     @Test
-    void takeover_isReportedWithTheRepositoryAndTheReason() {
+    void repositoryThatLagsBehind_doesNotTakeOver_becauseTheLastCommitsWouldBeMissing() {
         small(NEW).store(paris);
         small(NEW).store(oslo);
         paris.wal(1, 4, 6);
         oslo.wal(1, 4, 5);
+
+        assertThatThrownBy(() -> restored(withoutPacks())).hasMessageContaining("no route");
+
+        assertThat(kinds()).containsExactly(RestoreEvent.REPOSITORY_LOST, RestoreEvent.NOT_TAKEN_OVER);
+        assertThat(events.get(1).fields().toString()).contains("may not have the last commits", "--repository oslo");
+    }
+
+    @Test
+    void takeover_isReportedWithTheRepositoryAndTheReason() {
+        small(NEW).store(paris);
+        small(NEW).store(oslo);
+        paris.wal(1, 4, 6);
+        oslo.wal(1, 4, 6);
 
         Restore.Done done = restored(withoutPacks());
 
@@ -102,7 +115,7 @@ final class RepositoryFailoverTest {
                 .contains(new Event.Field("repository", "paris"), new Event.Field("why", "no route"));
         assertThat(events.get(1).fields())
                 .contains(new Event.Field("repository", "oslo"), new Event.Field("instead", "paris"));
-        assertThat(done.remarks().get(0)).contains("paris", "no route", "oslo", "000000010000000000000005");
+        assertThat(done.remarks().get(0)).contains("paris", "no route", "oslo", "000000010000000000000006");
     }
 
     /**
@@ -124,7 +137,7 @@ final class RepositoryFailoverTest {
                 .file("base/6/1", "of the old one")
                 .with(backup -> tablespace(backup, 16500, scratch.resolve("both"), "old rows"))
                 .store(oslo);
-        oslo.wal(1, 3, 4);
+        oslo.wal(1, 3, 6);
         SortedMap<String, String> expected = undisturbed(oslo);
         Files.delete(scratch.resolve("both").resolve(VERSION).resolve("1"));
         Files.delete(scratch.resolve("both").resolve(VERSION));

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SecondObject;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.log.SegmentEnding;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -92,6 +93,12 @@ public final class CatalogReader {
                 .map(facts -> facts.text("written"))
                 .flatMap(written -> Mono.justOrEmpty(written.map(UtcTime::parse)))
                 .switchIfEmpty(Mono.error(() -> new IntegrityFailed(name + " does not say when it was written")));
+    }
+
+    /** Emits a time up to which the WAL through a segment has every commit. Empty if the segment does not tell. */
+    public Mono<Instant> completeUntil(ObjectName segment) {
+        return SecondObject.readWithFallback(source.objects(), segment, found -> source.objects().facts(found))
+                .flatMap(facts -> Mono.justOrEmpty(SegmentEnding.completeUntil(facts)));
     }
 
     /** The content of a small file, and the facts that are stored with it. */

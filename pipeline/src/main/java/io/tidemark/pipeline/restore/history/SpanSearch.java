@@ -207,8 +207,9 @@ public final class SpanSearch {
     private Mono<Instant> archived(SystemIdentifier system, @Nullable WalSegmentName segment) {
         return segment == null
                 ? Mono.empty()
-                : catalog.written(ObjectNames.segment(system, segment))
-                        // the segment is stored under pg_tde's encryption, and so has another name
+                : catalog.completeUntil(ObjectNames.segment(system, segment))
+.switchIfEmpty(catalog.written(ObjectNames.segment(system, segment)))
+ // the segment is stored under pg_tde's encryption, and so has another name
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty());
     }
 

@@ -15,9 +15,6 @@ import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -147,22 +144,27 @@ public final class LastTransaction {
                         backup.redo(),
                         end,
                         LogSpan.Order.NEWEST_FIRST,
-                        facts -> !times(facts).isEmpty())
+                        facts -> facts.latestTime().isPresent())
                 .next()
-                .map(found -> Collections.max(times(found.facts())));
+                .map(found -> found.facts().latestTime().orElseThrow());
     }
 
-    private static List<Instant> times(LogFacts facts) {
-        List<Instant> times = new ArrayList<>();
-        if (facts.ends() != null) {
-            times.add(facts.ends().to());
+    /**
+     * Emits a time up to which the WAL has every commit. The records are asked only if the target is later than that.
+     *
+     * @param known such a time that is known from the last segment; null if there is none
+     */
+    public Mono<Optional<Instant>> completeUntil(RecoveryTarget target, @Nullable Instant known) {
+        if (!backup.redo().isBefore(end) || !(target instanceof RecoveryTarget.Time time)) {
+            return Mono.just(Optional.ofNullable(known));
         }
-        facts.checkpoints().forEach(one -> times.add(one.time()));
-        facts.restorePoints().forEach(one -> times.add(one.time()));
-        return times;
+        Instant first = known == null || known.isBefore(backup.stop().time()) ? backup.stop().time() : known;
+        return (time.time().isAfter(first) ? knownUntil().filter(first::isBefore) : Mono.<Instant>empty())
+                .defaultIfEmpty(first)
+                .map(Optional::of);
     }
 
-    /** Emits the last transaction if the target's time is later than the last archived segment. */
+/** Emits the last transaction if the target's time is later than the time up to which the WAL is complete. */
     public Mono<Optional<End>> nearest(RecoveryTarget target, @Nullable Instant archived) {
         return archived != null
                         && target instanceof RecoveryTarget.Time time

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -152,18 +153,18 @@ public final class WalProof {
     }
 
     /**
-     * @param lastArchived when the last segment was archived. Nothing in it was committed later. Null if there is none
+     * @param completeUntil the WAL has every commit up to this time; null if there is no WAL
      * @param nearest the last transaction, if the target lies after it
      * @param path the timelines that recovery goes along
      * @param forks timelines that branch off from the last one on the path. They may hold the target
      * @throws RefusedForSafety if the target cannot be reached
      */
     public void requireTarget(
-            @Nullable Instant lastArchived,
+            @Nullable Instant completeUntil,
             LastTransaction.@Nullable End nearest,
             TimelinePath path,
             List<TimelineId> forks) {
-        String why = whyNotReached(lastArchived);
+        String why = whyNotReached(completeUntil);
         if (!why.isEmpty()) {
             String last = nearest == null
                     ? ""
@@ -174,7 +175,7 @@ public final class WalProof {
     }
 
     /** Returns why the target is not reached. Empty if it is. */
-    private String whyNotReached(@Nullable Instant lastArchived) {
+    private String whyNotReached(@Nullable Instant completeUntil) {
         String none = "no WAL was archived after backup " + backup.label();
         return switch (request.target().kind()) {
             case LATEST, IMMEDIATE -> "";
@@ -184,12 +185,11 @@ public final class WalProof {
             }
             case TIME -> {
                 Instant time = ((RecoveryTarget.Time) request.target()).time();
-                if (lastArchived == null) {
+                if (completeUntil == null) {
                     yield none;
                 }
-                yield time.isAfter(lastArchived)
-                        ? "the last WAL was archived at " + TargetTime.setting(lastArchived)
-                                + ": PostgreSQL cannot see that the time was reached"
+                yield time.isAfter(completeUntil)
+                        ? "the WAL has every commit up to " + TargetTime.setting(completeUntil) + ", and later ones may not be archived yet"
                         : "";
             }
             case XID, NAME -> wal.through() == null ? none : "";

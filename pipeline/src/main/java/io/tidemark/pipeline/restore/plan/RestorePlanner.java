@@ -319,17 +319,11 @@ public final class RestorePlanner {
                 .then(Mono.defer(() -> reached(last)))
                 .doOnNext(reached -> proof.requireAtLeast(reached.orElse(null)))
                 .then(lastArchived(cluster, choice.path(), branch, asFound))
-                .delayUntil(archived -> {
-                    Instant known = cluster.system()
-                            .unarchived()
-                            .lastWrite(wal.through())
-                            .or(() -> archived)
-                            .orElse(null);
-                    return last.nearest(request.target(), known)
-                            .doOnNext(
-                                    nearest -> proof.requireTarget(known, nearest.orElse(null), choice.path(), forks));
-                })
-                .delayUntil(archived -> asFound.requireOpen(closed))
+                .delayUntil(archived -> endOfLastSegment(cluster, branch, asFound)
+                        .flatMap(ended -> last.completeUntil(request.target(), ended.orElse(null)))
+                        .flatMap(complete -> last.nearest(request.target(), complete.orElse(null))
+                                .doOnNext(nearest -> proof.requireTarget(complete.orElse(null), nearest.orElse(null), choice.path(), forks))))
+.delayUntil(archived -> asFound.requireOpen(closed))
                 .flatMap(archived -> Mono.zip(
                         last.known(),
                         stop.find(),
@@ -379,6 +373,18 @@ public final class RestorePlanner {
         return request.atLeast() instanceof RecoveryTarget.Time
                 ? last.knownUntil().map(Optional::of).defaultIfEmpty(Optional.empty())
                 : Mono.just(Optional.empty());
+    }
+
+    /** Emits a time up to which the last segment shows that no commit is missing, if the target is a time. */
+    private Mono<Optional<Instant>> endOfLastSegment(StoredCluster cluster, WalBranch branch, WalAsFound asFound) {
+        WalSegmentName through = branch.wal().through();
+        Optional<Instant> unarchived = cluster.system().unarchived().lastWrite(through);
+        if (through == null || unarchived.isPresent() || request.target().kind() != RecoveryTarget.Kind.TIME) {
+            return Mono.just(unarchived);
+        }
+        return catalog.completeUntil(asFound.objectOf(through).orElseGet(() -> branch.objectOf(cluster.system().system(), through)))
+                .map(Optional::of)
+                .defaultIfEmpty(Optional.empty());
     }
 
     private Mono<Optional<Instant>> lastArchived(

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
@@ -183,6 +184,16 @@ public record LogFacts(
         transactions = List.copyOf(transactions);
         damage = List.copyOf(damage);
         cut = Set.copyOf(cut);
+    }
+
+    /** Returns the latest time that a record has. Empty if none has one. */
+    public Optional<Instant> latestTime() {
+        return Stream.of(
+                        Stream.ofNullable(ends).map(Ends::to),
+                        checkpoints.stream().map(Checkpoint::time),
+                        restorePoints.stream().map(RestorePoint::time))
+                .flatMap(times -> times)
+                .max(Comparator.naturalOrder());
     }
 
     /** Whether a part may be incomplete. */

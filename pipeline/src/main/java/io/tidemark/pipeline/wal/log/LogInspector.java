@@ -2,6 +2,7 @@ package io.tidemark.pipeline.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.SelectiveReading;
 import io.tidemark.pipeline.wal.WalRecord;
@@ -23,9 +24,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Parameters;
 
 /** Collects {@link LogFacts} from the records of one segment, in order. For one thread. */
 public final class LogInspector implements SelectiveReading {
+    /** XLOG_SWITCH. Source: PostgreSQL 17, pg_control.h. */
+ private static final int SWITCH = 0x40;
+
     /** The largest length of each list. */
     private static final int MOST = 512;
 
@@ -46,6 +51,7 @@ public final class LogInspector implements SelectiveReading {
     private final Map<Long, List<Long>> locks = new HashMap<>();
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
     private long records;
+ private boolean switched;
     private LogFacts.@Nullable Ends ends;
     private LogFacts.@Nullable XidRange xids;
     private LogFacts.@Nullable Parameters parameters;
@@ -72,6 +78,7 @@ public final class LogInspector implements SelectiveReading {
 
     @Override
     public Wanted wants(int resourceManager, int operation) {
+ switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
         Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
         return wanted == Wanted.NAMES && cut.contains(Part.NAMES) ? Wanted.NOTHING : wanted;
     }
@@ -106,6 +113,11 @@ public final class LogInspector implements SelectiveReading {
         } else if (data instanceof ObjectData about) {
             object(record, about);
         }
+    }
+
+    /** Returns whether a record has ended the segment before it was full. */
+    public boolean isSwitched() {
+        return switched;
     }
 
     /**

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Fixed histories of restores over production, which chance would seldom draw. */
+/** Histories that chance would seldom draw. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class OldDirectoryTest {
+final class FixedHistoriesTest {
     private final Histories histories;
 
-    OldDirectoryTest(TestEnvironment environment, S3Servers buckets) {
+    FixedHistoriesTest(TestEnvironment environment, S3Servers buckets) {
         histories = new Histories(environment, buckets);
     }
 
@@ -72,6 +72,20 @@ final class OldDirectoryTest {
                             .exit())
                     .isZero();
             new Restores(history).replace(delta(history), Target.head(history, 2));
+        });
+    }
+
+    /** The last archived segment was archived after the target's time, but the commit is in the next one. */
+    @Test
+    void timeOfACommitThatIsNotArchived_isRefused_althoughEarlierWalWasArchivedLater() throws Exception {
+        histories.run(5, layout(Layout.Wal.PLAIN), history -> {
+            history.production().outage(Production.Outage.ARCHIVING);
+            Writes.transaction(history, 5);
+            Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+            Writes.transaction(history, 5);
+            Accidents.endOutage(history);
+            CommitLedger.Commit last = history.ledger().head();
+            new Restores(history).copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
         });
     }
 
