@@ -20,6 +20,8 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
@@ -38,7 +40,10 @@ public final class CommandHost {
 
     public static void main(String[] args) throws IOException {
         try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            listener.bind(UnixDomainSocketAddress.of(args[0]));
+            // The socket gets its name only when it accepts callers.
+            Path early = Path.of(args[0] + ".new");
+            listener.bind(UnixDomainSocketAddress.of(early));
+            Files.move(early, Path.of(args[0]));
             while (true) {
                 try (SocketChannel caller = listener.accept()) {
                     answer(

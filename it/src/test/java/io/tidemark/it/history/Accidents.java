@@ -22,8 +22,8 @@ final class Accidents {
         history.restart();
     }
 
-    /** Shuts production down, lets it crash, or kills it. */
-    static void stopSomehow(History history) throws SQLException, IOException {
+    /** Shuts production down, lets it crash, or kills it. Returns whether it was shut down. */
+static boolean stopSomehow(History history) throws SQLException, IOException {
         Production production = history.production();
         int how = history.random().nextInt(4);
         if (how == 0) {
@@ -33,9 +33,8 @@ final class Accidents {
             history.note("kill -9");
             production.kill();
         } else {
-            history.note("crash");
-            production.crash();
-        }
+            history.note("crash"); production.crash(); }
+return how == 0;
     }
 
     /** A server asks the archive when it is promoted, so the archive must answer. */

@@ -45,9 +45,12 @@ final class FixedHistoriesTest {
     void promotedWhileArchivingFails_thenCrashed_hasEveryCommit_andArchivesThem() throws Exception {
         histories.run(1, layout(Layout.Wal.PLAIN), history -> {
             history.production().outage(Production.Outage.ARCHIVING);
-            Writes.transaction(history, 600);
-            Writes.transaction(history, 600);
             Accidents.promote(history);
+            // The checkpoint at the end of recovery would remove these segments before they are archived.
+            for (int segment = 0; segment < 3; segment++) {
+                Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+                Writes.transaction(history, 5);
+            }
             history.production().crash();
             new Restores(history).replace(delta(history), Target.head(history, 2));
         });

@@ -94,7 +94,7 @@ final class Restores {
     void production() throws IOException, SQLException {
         Writes.rows(history);
         long timeline = CommitLedger.timeline(production.session());
-        Accidents.stopSomehow(history);
+        boolean archived = Accidents.stopSomehow(history) && history.isHealthy();
         Target target = Target.drawn(history, Promises.of(history), Target.Wal.ARCHIVE_AND_DIRECTORY, timeline);
         boolean inPlace = history.random().nextBoolean();
         List<String> words = new ArrayList<>(target.words());
@@ -115,8 +115,7 @@ final class Restores {
         // read.
         boolean supported = !oneDatabase
                 && !(inPlace && production.hasMountedWal())
-                && !history.layout().encrypted();
-        if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
+                && (!history.layout().encrypted() || (inPlace && archived)); if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
             history.restart();
         }
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.directory;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.StandbySettings;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -53,6 +55,11 @@ public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, Stan
     List<Path> leftOut() {
         Set<Path> placed = new HashSet<>(files.values());
         return all.onlyHere().stream().filter(file -> !placed.contains(file)).toList();
+    }
+
+    /** Returns the oldest complete segment. Empty if there is none. */
+    public Optional<WalSegmentName> firstToArchive() {
+        return ready.stream().filter(WalFileName.Segment.class::isInstance).flatMap(name -> name.segment().stream()).min(WalSegmentName::compareTo);
     }
 
     /** Returns when each WAL file in a directory was last changed. */

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.restore.OldCluster;
@@ -55,7 +56,7 @@ public final class WalSurvey {
     private final Map<TimelineId, Timelines.Known> known;
     private final Scheduler files;
     private final UnarchivedWal found;
-    private final List<WalListing> listings = new ArrayList<>();
+    private boolean first = true;
 
     /**
      * @param backup the newest backup of the cluster
@@ -90,8 +91,7 @@ public final class WalSurvey {
                 .then(Mono.just(found))
                 .onErrorMap(
                         IOException.class,
-                        e -> new RefusedForSafety(
-                                "cannot look at the WAL of the old cluster: " + SystemWords.of(e), e));
+                        e -> new RefusedForSafety("cannot look at the WAL of the old cluster: " + SystemWords.of(e), "--in-place " + OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has, and leaves that WAL alone", e));
     }
 
     /**
@@ -116,26 +116,39 @@ public final class WalSurvey {
     private List<Unproven> list() throws IOException {
         List<Unproven> unproven = new ArrayList<>();
         for (WalSource source : WalSource.of(request, TargetDirectory.resolved(request.directory()))) {
-            WalListing listing = WalListing.of(source, backup);
-            requireNamedWal(listing);
-            if (!listing.isOfOtherSystem()) {
-                Set<TimelineId> foreign = addHistories(listing);
-                addSegments(listing, foreign);
-                if (source.age() != WalSource.Age.EARLIER && !source.isOfCopy()) {
-                    unproven.addAll(unproven(listing, foreign));
-                }
-                if (source.age() == WalSource.Age.PRESENT) {
-                    found.seen().putAll(KeptWal.changesIn(source.directory()));
+            try {
+                unproven.addAll(add(WalListing.of(source, backup)));
+            } catch (IOException e) {
+                // A failing disk must not stop a restore that neither replays nor removes what is on it.
+                boolean leftAlone = source.age() == WalSource.Age.EARLIER
+                        || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && !request.mayReplayOldClustersWal());
+                if (!leftAlone) {
+                    throw e;
                 }
             }
         }
-        for (TimelineId timeline : found.segments().keySet().stream()
+for (TimelineId timeline : found.segments().keySet().stream()
                 .map(WalSegmentName::timeline)
                 .distinct()
                 .toList()) {
             addLastUse(timeline);
         }
         return unproven;
+    }
+
+    private List<Unproven> add(WalListing listing) throws IOException {
+        WalSource source = listing.source();
+        requireNamedWal(listing);
+        if (listing.isOfOtherSystem()) {
+            listing.unreadable().values().forEach(file -> keep(listing, file));
+            return List.of();
+        }
+        Set<TimelineId> foreign = addHistories(listing);
+        addSegments(listing, foreign);
+        if (source.age() == WalSource.Age.PRESENT) {
+            found.seen().putAll(KeptWal.changesIn(source.directory()));
+        }
+        return source.age() == WalSource.Age.EARLIER || source.isOfCopy() ? List.of() : unproven(listing, foreign);
     }
 
     /** The directory that the user has named comes first. */
@@ -145,14 +158,14 @@ public final class WalSurvey {
                 && listing.partials().isEmpty()
                 && listing.unreadable().isEmpty();
         if (named != null
-                && listings.isEmpty()
+                && first
                 && (listing.isOfOtherSystem() || (isEmpty && listing.source().cluster() == null))) {
             throw new RefusedForSafety(
                     "--wal-from '" + named + "' has no WAL of the cluster with the system identifier "
                             + stored.system(),
                     "name the old cluster's pg_wal; is its disk mounted?");
         }
-        listings.add(listing);
+        first = false;
     }
 
     /** Returns the timelines of this directory that are not those of the cluster, although they may have the same numbers. */

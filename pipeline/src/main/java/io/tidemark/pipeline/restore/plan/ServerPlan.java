@@ -2,9 +2,11 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.directory.KeptWal;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
 import io.tidemark.pipeline.restore.server.RaisedSettings;
@@ -107,6 +109,15 @@ final class ServerPlan {
         return !draft.wal().gaps().isEmpty()
                 || draft.asFound().segments().stream()
                         .anyMatch(segment -> !segment.start(size).isBefore(draft.until()));
+    }
+
+    /** Lets the WAL that only the old cluster had stay in {@code pg_wal}, until the server can archive it. */
+    void keepUntilArchived(KeptWal wal) {
+        WalSegmentSize size = draft.segmentSize();
+        wal.firstToArchive()
+                .filter(first -> request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER && first.start(size).isBefore(draft.end()))
+                // The checkpoint at the end of recovery may be in the next segment.
+                .ifPresent(first -> settings = RecoverySettings.keepingWal(settings, draft.end().distanceFrom(first.start(size)) + size.bytes()));
     }
 
     /**

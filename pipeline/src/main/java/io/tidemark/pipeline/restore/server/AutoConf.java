@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
  * (xlogrecovery.c).
  */
 public final class AutoConf {
+    /** A restore sets this only until recovery has ended, so the origin's own line must stay. The later line counts. */
+    static final String KEPT_WAL = "wal_keep_size";
+
     private static final Pattern NAME = Pattern.compile("\\s*([A-Za-z_][A-Za-z0-9_$.]*)(?:[\\s=].*|)", Pattern.DOTALL);
 
     private static final Pattern VALUE =
@@ -72,7 +75,7 @@ public final class AutoConf {
 
     private static boolean isOurs(String line, Set<String> replaced) {
         String name = name(line);
-        return replaced.contains(name) || name.equals("recovery_target") || name.startsWith("recovery_target_");
+        return (replaced.contains(name) && !name.equals(KEPT_WAL)) || name.equals("recovery_target") || name.startsWith("recovery_target_");
     }
 
     /**

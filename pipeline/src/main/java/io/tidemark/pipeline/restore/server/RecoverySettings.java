@@ -83,6 +83,22 @@ public final class RecoverySettings {
         return List.copyOf(settings);
     }
 
+    /**
+     * Returns the settings of a recovery with one more, which keeps PostgreSQL from removing WAL that the old cluster has not
+     * archived. Until recovery has ended, checkpoints remove segments even if they wait to be archived. The setting is taken out
+     * again with the target. Source: PostgreSQL 17, {@code XLogArchiveCheckDone} (xlogarchive.c).
+     *
+     * @param bytes the WAL from the first of these segments to the end of the recovery
+     */
+    public static List<ServerSetting> keepingWal(List<ServerSetting> settings, long bytes) {
+        String size = (bytes >> 10) + "kB";
+        String forget = FORGET_TARGET.replace("/d' ", "/d; /^" + AutoConf.KEPT_WAL + " = ." + size + ".$/d' ");
+        List<ServerSetting> all = new ArrayList<>(settings);
+        all.replaceAll(one -> one.value().equals(FORGET_TARGET) ? new ServerSetting(one.name(), forget) : one);
+        all.add(new ServerSetting(AutoConf.KEPT_WAL, size));
+        return all;
+    }
+
     /** Returns whether a {@code postgresql.auto.conf} still has the setting by which a copy does not archive. */
     public static boolean keepsFromArchiving(String autoConf) {
         return AutoConf.line(ARCHIVE_MODE, List.of(autoConf))
