@@ -111,8 +111,8 @@ final class Restores {
             // Production must come back with all of its databases, or not at all.
             words.addAll(List.of("--database", "postgres"));
         }
-        // These are refused for a reason that info does not know: a mount point cannot move, and pg_tde's WAL cannot be
-        // read.
+        // Some restores are refused for a reason that info does not know: a mount point cannot move, and pg_tde's
+        // WAL is replayed only from the archive.
         boolean supported = !oneDatabase
                 && !(inPlace && production.hasMountedWal())
                 && (!history.layout().encrypted() || (inPlace && archived)); if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
