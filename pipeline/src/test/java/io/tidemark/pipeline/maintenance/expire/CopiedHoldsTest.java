@@ -26,11 +26,11 @@ final class CopiedHoldsTest {
 
     @Test
     void heldBackup_doesNotExpireInTheSecondRepository_untilItIsReleased() {
-        holds.hold(first, old).block();
+        holds.hold(first, old).then().block();
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
 
-        holds.release(first, old).block();
+        holds.release(first, old).then().block();
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
     }
@@ -40,7 +40,7 @@ final class CopiedHoldsTest {
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
 
-        holds.hold(first, old).block();
+        holds.hold(first, old).then().block();
         copy(first, second);
 
         assertThat(RemovalMarks.of(second.objects(), Estate.SYSTEM, old).block().phase())
@@ -50,24 +50,24 @@ final class CopiedHoldsTest {
     @Test
     void holdOfTheSecondRepositoryAlone_stays_alsoAfterAnEarlierRelease() {
         copy(first, second);
-        holds.hold(second, old).block();
+        holds.hold(second, old).then().block();
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
 
         estate.hours(1);
-        holds.hold(first, old).block();
-        holds.release(first, old).block();
+        holds.hold(first, old).then().block();
+        holds.release(first, old).then().block();
         estate.hours(1);
-        holds.hold(second, old).block();
+        holds.hold(second, old).then().block();
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
     }
 
     @Test
     void release_isNotUndoneByARepositoryThatMissedIt() {
-        holds.hold(first, old).block();
+        holds.hold(first, old).then().block();
         copy(first, second);
-        holds.release(first, old).block();
+        holds.release(first, old).then().block();
 
         copy(second, first);
 

@@ -185,6 +185,7 @@ final class ExpiryTest {
         BackupLabel held = estate.backup(null);
         new Holds(Estate.COMPRESS, "test", estate.clock)
                 .hold(estate.repository, held)
+                .then()
                 .block();
         estate.store.uproot(ObjectNames.segment(Estate.SYSTEM, Estate.name(2)).value());
         estate.promote("0/2000200");
@@ -230,6 +231,7 @@ final class ExpiryTest {
 
         new Repair(Estate.COMPRESS, "test", estate.clock, Repair.Mode.REMOVE)
                 .run(meddled, WEEK)
+                .then()
                 .block();
 
         assertThat(estate.missing(resumed)).isEmpty();
