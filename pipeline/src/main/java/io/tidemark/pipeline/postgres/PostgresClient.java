@@ -27,6 +27,22 @@ public final class PostgresClient {
 
     private static final String NO_DATABASE = "3D000";
 
+    /**
+     * The settings with which a server ends a statement or a session after some time. A backup waits for hours, on all of its
+     * sessions, so they are turned off. Parameters of the startup message win over those of server, database and role, and a
+     * replication connection has no other way to set them.
+     */
+    private static final List<String> TIMEOUTS = List.of(
+            "statement_timeout",
+            "lock_timeout",
+            "idle_in_transaction_session_timeout",
+            "idle_session_timeout",
+            "wal_sender_timeout",
+            "tcp_user_timeout");
+
+    /** Older servers would refuse a startup message with transaction_timeout. */
+    private static final int WITH_TRANSACTION_TIMEOUT = 17;
+
     private final EventLoops loops;
     private final Scheduler files;
     private final SecureRandom random;
@@ -136,7 +152,8 @@ public final class PostgresClient {
                             });
                             return new PostgresConnection(wire, server, null);
                         });
-                        return session.onErrorResume(refusal -> wire.close().then(Mono.error(refusal)));
+                        return session.delayUntil(this::endTransactionTimeout)
+                                .onErrorResume(refusal -> wire.close().then(Mono.error(refusal)));
                     }))
                     .onErrorResume(PostgresFailed.class, failure -> {
                         failures.add(failure);
@@ -144,10 +161,18 @@ public final class PostgresClient {
                     });
         }
 
+        /** The commands of a replication connection that take long run outside of transactions. */
+        private Mono<?> endTransactionTimeout(PostgresConnection session) {
+            return mode == SessionMode.SQL && session.server().majorVersion() >= WITH_TRANSACTION_TIMEOUT
+                    ? session.query("SET transaction_timeout = 0")
+                    : Mono.empty();
+        }
+
         private Login login(HostAddress host) {
             Map<String, String> parameters = new LinkedHashMap<>();
             parameters.put("client_encoding", "UTF8");
             parameters.put("application_name", settings.applicationName());
+            TIMEOUTS.forEach(timeout -> parameters.put(timeout, "0"));
             if (settings.options() != null) {
                 parameters.put("options", settings.options());
             }

@@ -46,7 +46,7 @@ final class AuthenticationTest {
             session.expectStartup();
             session.send(ServerBytes.sasl("SCRAM-SHA-256"));
             new ScramServer(password, 4096, NO_BINDING).play(session);
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
             session.expectEnd();
         });
     }
@@ -79,7 +79,7 @@ final class AuthenticationTest {
             String first = new String(session.expect('p'), StandardCharsets.UTF_8);
             session.send(sasl(11, "r=" + first.substring(first.indexOf("r=") + 2) + "x,s=c2FsdHNhbHQ=,i=4096"));
             session.expect('p');
-            session.send(sasl(12, "v=" + "A".repeat(43) + "="), ServerBytes.welcome("17.4"));
+            session.send(sasl(12, "v=" + "A".repeat(43) + "="), ServerBytes.welcome("16.4"));
             session.expectEnd();
         })) {
             assertThatThrownBy(() -> connect(server, "", "secret"))
@@ -133,9 +133,9 @@ final class AuthenticationTest {
                 session.expect('p');
             }
             if (after > 1) {
-                session.send(ServerBytes.parameter("server_version", "17.4"));
+                session.send(ServerBytes.parameter("server_version", "16.4"));
             }
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
             session.expectEnd();
         })) {
             assertThatThrownBy(() -> connect(server, "", "secret"))
@@ -170,7 +170,7 @@ final class AuthenticationTest {
             assertThat(new String(session.expect('p'), StandardCharsets.US_ASCII))
                     .startsWith("md5")
                     .hasSize(36);
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
         })) {
             connect(server, "", "secret");
             server.join();
@@ -184,7 +184,7 @@ final class AuthenticationTest {
             session.send(ServerBytes.authentication(3, new byte[0]));
             assertThat(new String(session.expect('p'), StandardCharsets.US_ASCII))
                     .isEqualTo("secret\0");
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
         })) {
             connect(server, "", "secret");
             server.join();

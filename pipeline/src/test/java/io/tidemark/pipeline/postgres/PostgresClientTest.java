@@ -51,15 +51,16 @@ final class PostgresClientTest {
                     .containsEntry("database", "db")
                     .containsEntry("application_name", "tidemark")
                     .containsEntry("client_encoding", "UTF8")
+                    .containsEntry("idle_session_timeout", "0")
                     .containsEntry("options", "-c work_mem=1MB")
                     .doesNotContainKey("replication");
-            session.send(ServerBytes.negotiation(), notice("NOTICE", "00000", "hello"), ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.negotiation(), notice("NOTICE", "00000", "hello"), ServerBytes.welcome("16.4"));
             session.expectEnd();
         })) {
             PostgresConnection connection = CLIENT.connect(server.conninfo() + " options='-c work_mem=1MB'");
 
-            assertThat(connection.server().versionNumber()).isEqualTo(170_004);
-            assertThat(connection.server().majorVersion()).isEqualTo(17);
+            assertThat(connection.server().versionNumber()).isEqualTo(160_004);
+            assertThat(connection.server().majorVersion()).isEqualTo(16);
             assertThat(connection.server().where()).isEqualTo("127.0.0.1:" + server.port());
             assertThat(connection.server().parameters()).containsEntry("in_hot_standby", "off");
             ClientUnderTest.await(connection.close().then(connection.close()));
@@ -213,6 +214,10 @@ final class PostgresClientTest {
         return ScriptedPostgres.playing(session -> {
             session.expectStartup();
             session.send(ServerBytes.welcome(version));
+            if (version.matches("(1[7-9]|2[0-9]).*")) {
+                assertThat(session.expectQuery()).isEqualTo("SET transaction_timeout = 0");
+                session.send(complete("SET"), ready());
+            }
             session.expectEnd();
         });
     }
@@ -253,13 +258,13 @@ final class PostgresClientTest {
                     session.expectStartup();
                     session.send(
                             authenticationOk(),
-                            parameter("server_version", "17.4"),
+                            parameter("server_version", "16.4"),
                             parameter("in_hot_standby", "on"),
                             parameter("default_transaction_read_only", "off"),
                             ready());
                     session.expectEnd();
                 });
-                ScriptedPostgres primary = welcoming("17.4")) {
+                ScriptedPostgres primary = welcoming("16.4")) {
             PostgresConnection connection = CLIENT.connect("host=127.0.0.1,127.0.0.1,127.0.0.1,127.0.0.1 port=1,"
                     + starting.port() + "," + standby.port() + "," + primary.port()
                     + " user=me dbname=db sslmode=disable target_session_attrs=read-write");
@@ -272,8 +277,8 @@ final class PostgresClientTest {
 
     @Test
     void severalHosts_ifNoneIsSuitable_areAllNamed() throws Exception {
-        try (ScriptedPostgres first = welcoming("17.4");
-                ScriptedPostgres second = welcoming("17.4")) {
+        try (ScriptedPostgres first = welcoming("16.4");
+                ScriptedPostgres second = welcoming("16.4")) {
             assertThatThrownBy(() -> CLIENT.connect("host=127.0.0.1,127.0.0.1 port=" + first.port() + ","
                             + second.port() + " user=me sslmode=disable target_session_attrs=standby"))
                     .isInstanceOfSatisfying(
@@ -306,7 +311,7 @@ final class PostgresClientTest {
     void pooler_thatHidesWhatTheServerIs_isNamed(TargetSessionAttributes target) throws Exception {
         ScriptedPostgres.Script pooler = session -> {
             session.expectStartup();
-            session.send(authenticationOk(), parameter("server_version", "17.4"), ready());
+            session.send(authenticationOk(), parameter("server_version", "16.4"), ready());
         };
         try (ScriptedPostgres server = ScriptedPostgres.playing(pooler, pooler)) {
             ConnectionSettings settings =
@@ -447,7 +452,7 @@ final class PostgresClientTest {
     @Test
     void firstMessage_mustBeAuthentication() throws Exception {
         for (byte[] wrong : List.of(
-                parameter("server_version", "17.4"), ready(), columns("a"), ServerBytes.copyDone(), complete("X"))) {
+                parameter("server_version", "16.4"), ready(), columns("a"), ServerBytes.copyDone(), complete("X"))) {
             try (ScriptedPostgres server = ScriptedPostgres.playing(session -> {
                 session.expectStartup();
                 session.send(keyData(1, 2), wrong);
@@ -497,7 +502,7 @@ final class PostgresClientTest {
 
     @Test
     void sqlWithNul_isTheCallersBug() throws Exception {
-        try (ScriptedPostgres server = welcoming("17.4")) {
+        try (ScriptedPostgres server = welcoming("16.4")) {
             PostgresConnection connection = CLIENT.connect(server.conninfo());
 
             assertThatThrownBy(() -> ClientUnderTest.await(connection.query("select \0")))

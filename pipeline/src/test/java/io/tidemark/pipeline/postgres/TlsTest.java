@@ -66,7 +66,7 @@ final class TlsTest {
             session.expectStartup();
             session.send(ServerBytes.sasl("SCRAM-SHA-256-PLUS", "SCRAM-SHA-256"));
             new ScramServer("secret", 4096, TestAuthority.serverEndPoint(issued.certificate())).play(session);
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
             session.expectQuery();
             session.send(
                     ServerBytes.columns("a"),
@@ -223,7 +223,7 @@ final class TlsTest {
     @Test
     void bytesStuffedBehindTheAnswer_areRefused() throws Exception {
         for (byte[] stuffed : new byte[][] {
-            ServerBytes.all(new byte[] {'S'}, ServerBytes.welcome("17.4")),
+            ServerBytes.all(new byte[] {'S'}, ServerBytes.welcome("16.4")),
             ServerBytes.all(new byte[] {'S'}, new byte[] {0}),
             ServerBytes.error("FATAL", "53300", "believe me"),
             {'X'}
@@ -250,7 +250,7 @@ final class TlsTest {
             session.expectStartup();
             session.send(ServerBytes.sasl("SCRAM-SHA-256"));
             new ScramServer("secret", 4096, new byte[0]).play(session);
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
         };
         try (ScriptedPostgres server = ScriptedPostgres.playing(plain, plain)) {
             assertThatThrownBy(() -> connect(conninfo(server) + " " + mode))
@@ -290,7 +290,7 @@ final class TlsTest {
             session.send(ServerBytes.authentication(3, new byte[0]));
             assertThat(new String(session.expect('p'), StandardCharsets.US_ASCII))
                     .isEqualTo("secret\0");
-            session.send(ServerBytes.welcome("17.4"));
+            session.send(ServerBytes.welcome("16.4"));
         };
         try (ScriptedPostgres server = ScriptedPostgres.playing(asking)) {
             ClientUnderTest.await(connect(conninfo(server)).close());

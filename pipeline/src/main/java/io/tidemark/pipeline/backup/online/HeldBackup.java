@@ -53,11 +53,8 @@ public interface HeldBackup {
     static Mono<HeldBackup> begin(
             PostgresConnection session, String label, CheckpointMode checkpoint, Patience patience) {
         String start = "select pg_backup_start('" + label + "', " + (checkpoint == CheckpointMode.FAST) + ") as start";
-        // The backup must not end because its session is idle, or because the checkpoint takes longer than other
-        // statements may.
-        return session.query("select count(set_config(name, '0', false)) from pg_settings"
-                        + " where name in ('statement_timeout', 'idle_session_timeout', 'transaction_timeout')")
-                .then(Mono.defer(() -> session.within(patience).query(start)))
+        return session.within(patience)
+                .query(start)
                 .<HeldBackup>map(result -> new OfSession(session, lsn(result, "start")))
                 .onErrorResume(e -> session.close().then(Mono.error(e)));
     }

@@ -250,7 +250,7 @@ public final class ScriptedPostgres implements AutoCloseable {
         /** Plays the start of a session without authentication. */
         public Map<String, String> welcome() throws IOException {
             Map<String, String> parameters = expectStartup();
-            send(ServerBytes.welcome("17.4"));
+            send(ServerBytes.welcome("16.4"));
             return parameters;
         }
 
