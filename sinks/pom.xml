@@ -22,7 +22,7 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
       <exclusions>
-        <!-- the asynchronous client is the only one that is used -->
+        <!-- requests to the store use the asynchronous client -->
         <exclusion>
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>apache5-client</artifactId>
@@ -44,6 +44,12 @@
           <artifactId>apache5-client</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- those providers ask STS with a synchronous client, and find this one by name -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>

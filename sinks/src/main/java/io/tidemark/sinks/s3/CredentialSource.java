@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -28,6 +31,17 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
     private static final int LEAST_PART = 6;
     /** Amazon's temporary access keys begin so. */
     private static final String TEMPORARY = "ASIA";
+
+    /** One source in the chain's message: {@code ProfileCredentialsProvider(…): reason}, up to the next one. */
+    private static final Pattern SOURCE = Pattern.compile(
+            "(\\w+)CredentialsProvider\\(.*?\\): (.*?)(?=, \\w+CredentialsProvider\\(|\\]$)", Pattern.DOTALL);
+
+    /** The instance's role is left out, because it fails on every host outside of EC2. */
+    private static final Map<String, String> SOURCES = Map.of(
+            "WebIdentityTokenFile", "web identity", "Profile", "the profile", "Container", "the container's role");
+
+    private static final Pattern NOT_SET_UP =
+            Pattern.compile("must be set|contained no credentials for profile 'default'|environment variables are set");
 
     private final AwsCredentialsProvider provider;
     private final String description;
@@ -125,6 +139,26 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
         return parts.stream()
                 .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
+    }
+
+    /**
+     * Returns why the sources failed that somebody has set up, as the end of a sentence; empty if there are none.
+     *
+     * @param failure the message of the default chain, which lists each of its sources with the reason
+     */
+    static String whyNone(String failure) {
+        StringBuilder why = new StringBuilder();
+        Matcher source = SOURCE.matcher(failure.substring(failure.indexOf(" : [") + 1));
+        while (source.find()) {
+            String name = SOURCES.get(source.group(1));
+            if (name != null && !NOT_SET_UP.matcher(source.group(2)).find()) {
+                why.append("; ")
+                        .append(name)
+                        .append(": ")
+                        .append(source.group(2).replaceFirst("(?s)(\\R|: ProfileFile\\().*", ""));
+            }
+        }
+        return why.toString();
     }
 
     /** Returns a hint for a key pair that the store does not know. */

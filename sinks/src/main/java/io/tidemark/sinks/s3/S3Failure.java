@@ -233,7 +233,7 @@ final class S3Failure {
         String text = String.valueOf(error.getMessage());
         if (text.contains("Unable to load credentials")) {
             return new AccessRefused(
-                    start + ": no credentials were found"
+                    start + ": no credentials were found" + CredentialSource.whyNone(text)
                             + "\nHINT: the repository's s3.access-key and s3.secret-key, a profile in ~/.aws, the"
                             + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or an instance's role give them",
                     error);

@@ -1,0 +1,207 @@
+package io.tidemark.it.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * The installed program finds credentials in each place that the manual names. One server on loopback plays STS, the
+ * container's agent, the instance's metadata service and the store, and notes which key has signed the store's requests.
+ */
+@ExtendWith(TestEnvironment.Provided.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class CredentialSourcesTest {
+    private static final String ROLE = "arn:aws:iam::123456789012:role/backup";
+
+    private final Set<String> signers = ConcurrentHashMap.newKeySet();
+    private final TestEnvironment environment;
+    private final Cluster cluster;
+    private final HttpServer server;
+    private final String address;
+
+    CredentialSourcesTest(TestEnvironment environment) throws IOException {
+        this.environment = environment;
+        cluster = Cluster.of(environment);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        server.createContext("/", this::answer);
+        server.start();
+        address = "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @AfterAll
+    void cleanUp() {
+        server.stop(0);
+        cluster.close();
+    }
+
+    @Test
+    void environment_givesCredentials() {
+        requireSigner("VARIABLE", Map.of("AWS_ACCESS_KEY_ID", "VARIABLE", "AWS_SECRET_ACCESS_KEY", "secret"));
+    }
+
+    @Test
+    void webIdentity_givesCredentials() {
+        requireSigner("WEB", webIdentity("good-token"));
+    }
+
+    @Test
+    void webIdentity_thatIsRefused_isNamedInTheError() {
+        Programs.Outcome outcome = info(webIdentity("old-token"));
+
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(6);
+        assertThat(outcome.said())
+                .contains("web identity", "the token is too old")
+                .doesNotContain("old-token");
+    }
+
+    @Test
+    void profile_givesItsKey_thatOfAProgram_orThatOfARole() {
+        String key = "aws_access_key_id = PROFILE\naws_secret_access_key = secret\n";
+        String printed = file("printed", "{\"Version\":1,\"AccessKeyId\":\"PROGRAM\",\"SecretAccessKey\":\"secret\"}");
+
+        requireSigner("PROFILE", profile(key), "--set", "repository.far.s3.profile=backup");
+        requireSigner(
+                "PROGRAM",
+                profile("credential_process = cat " + printed + "\n"),
+                "--set",
+                "repository.far.s3.profile=backup");
+        requireSigner(
+                "ROLE",
+                profile("role_arn = " + ROLE + "\nsource_profile = own\n[profile own]\n" + key),
+                "--set",
+                "repository.far.s3.profile=backup");
+    }
+
+    @Test
+    void container_givesCredentials() {
+        requireSigner(
+                "CONTAINER",
+                Map.of(
+                        "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+                        address + "/container",
+                        "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE",
+                        file("pod", "pod-token")));
+    }
+
+    @Test
+    void instance_givesCredentials() {
+        requireSigner("INSTANCE", Map.of("AWS_EC2_METADATA_DISABLED", "false"));
+    }
+
+    private Map<String, String> webIdentity(String token) {
+        return Map.of("AWS_ROLE_ARN", ROLE, "AWS_WEB_IDENTITY_TOKEN_FILE", file("token", token));
+    }
+
+    private Map<String, String> profile(String lines) {
+        return Map.of("AWS_CONFIG_FILE", file("profiles", "[profile backup]\nregion = eu-west-3\n" + lines));
+    }
+
+    private String file(String name, String text) {
+        return cluster.newFile(name + environment.nextName(), text.getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    private void requireSigner(String key, Map<String, String> variables, String... options) {
+        Programs.Outcome outcome = info(variables, options);
+
+        assertThat(signers).as(outcome.said()).containsOnly(key);
+    }
+
+    /** Every address that the SDK knows by itself is replaced, and the test's server is the proxy for all others. */
+    private Programs.Outcome info(Map<String, String> variables, String... options) {
+        signers.clear();
+        Map<String, String> all = new HashMap<>(Map.of(
+                "AWS_REGION",
+                "eu-west-3",
+                "AWS_ENDPOINT_URL_STS",
+                address,
+                "AWS_EC2_METADATA_SERVICE_ENDPOINT",
+                address,
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "AWS_CONFIG_FILE",
+                cluster.directory() + "/none",
+                "AWS_SHARED_CREDENTIALS_FILE",
+                cluster.directory() + "/none",
+                "TIDEMARK_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort="
+                        + server.getAddress().getPort()));
+        all.putAll(variables);
+        String yaml = "cluster: { prod: {} }\nrepository:\n  far: { s3: { bucket: backups, endpoint: \"%s\" } }\n"
+                .formatted(address);
+        return cluster.productWith(environment.nextName() + ".yaml", yaml + cluster.keys())
+                .with(environment.programs().with(all))
+                .run("info", options);
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        String authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
+        if (body.contains("WebIdentityToken=good-token")) {
+            send(exchange, 200, assumed("AssumeRoleWithWebIdentity", "WEB"));
+        } else if (body.contains("Action=AssumeRole") && authorization.contains("Credential=PROFILE/")) {
+            send(exchange, 200, assumed("AssumeRole", "ROLE"));
+        } else if (body.contains("Action=AssumeRole")) {
+            send(
+                    exchange,
+                    400,
+                    "<ErrorResponse><Error><Code>ExpiredTokenException</Code><Message>the token is too old</Message>"
+                            + "</Error></ErrorResponse>");
+        } else if (path.equals("/container") && authorization.equals("pod-token")) {
+            send(exchange, 200, json("CONTAINER"));
+        } else if (path.startsWith("/latest/")) {
+            send(exchange, 200, path.endsWith("/security-credentials/backup") ? json("INSTANCE") : "backup");
+        } else {
+            signers.add(authorization.replaceFirst(".*Credential=([^/]*)/.*", "$1"));
+            send(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
+        }
+    }
+
+    private static String assumed(String action, String key) {
+        return """
+                <%1$sResponse><%1$sResult><Credentials><AccessKeyId>%2$s</AccessKeyId>
+                <SecretAccessKey>secret</SecretAccessKey><SessionToken>session</SessionToken>
+                <Expiration>%3$s</Expiration></Credentials>
+                <AssumedRoleUser><Arn>arn:aws:sts::123456789012:assumed-role/backup/one</Arn></AssumedRoleUser>
+                </%1$sResult></%1$sResponse>""".formatted(action, key, later());
+    }
+
+    private static String json(String key) {
+        return "{\"AccessKeyId\":\"%s\",\"SecretAccessKey\":\"secret\",\"Token\":\"session\",\"Expiration\":\"%s\"}"
+                .formatted(key, later());
+    }
+
+    private static Instant later() {
+        return Instant.now().plus(6, ChronoUnit.HOURS).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private static void send(HttpExchange exchange, int status, String text) throws IOException {
+        try (exchange) {
+            boolean head = exchange.getRequestMethod().equals("HEAD");
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, head ? -1 : bytes.length);
+            if (!head) {
+                exchange.getResponseBody().write(bytes);
+            }
+        }
+    }
+}
