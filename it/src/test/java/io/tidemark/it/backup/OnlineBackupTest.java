@@ -112,8 +112,6 @@ final class OnlineBackupTest {
     void backupWhoseWalIsNotArchived_failsWithinItsDeadline() throws Exception {
         long before = manifests();
         archiveCommand("false");
-        // A daemon that still runs would continue to archive ahead.
-        cluster.killDaemons();
         try {
             Programs.Outcome outcome = cluster.startBackup(server, "--set", "backup.archive-timeout=4s")
                     .outcome(LIMIT);

@@ -327,8 +327,6 @@ final class CheckTest {
     @Order(10)
     void commandThatArchivesElsewhere_isFound() throws SQLException {
         set("SET archive_command = 'cp %p /dev/null'");
-        // A daemon that still runs would continue to archive ahead.
-        cluster.killDaemons();
         Programs.Outcome checked = run("check", "--timeout", "6s");
 
         assertThat(checked.exit()).as(checked.said()).isEqualTo(2);

@@ -27,7 +27,11 @@ import reactor.core.scheduler.Scheduler;
  * has asked for a file itself and got it stored.
  */
 final class ArchiveLine implements Disposable {
-    private static final long ASKED_LATELY_MILLIS = TimeUnit.MINUTES.toMillis(10);
+    /**
+     * PostgreSQL asks for a file as soon as it is ready. If it does not, it has another archive_command, which may come from a
+     * file that {@link ServerStamp} does not know.
+     */
+    private static final long ASKED_LATELY_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
     private final Path dataDirectory;
     private final ReadyFiles ready;
@@ -36,8 +40,14 @@ final class ArchiveLine implements Disposable {
     private final Scheduler files;
     private final TreeMap<String, Passage> passages = new TreeMap<>(ReadyFiles.ORDER);
     private final Disposable.Swap looking = Disposables.swap();
+    /** Held while a file is begun, so that files ask for memory in their order. Otherwise later ones could take all of it. */
+    private final Object beginning = new Object();
+
     /** Until when files are archived ahead. PostgreSQL may have been told not to archive any more. */
     private long goesAheadUntil;
+
+    /** How the server was when it last asked. Nothing is archived ahead for a server that has changed since. */
+    private @Nullable ServerStamp asker;
 
     private boolean disposed;
 
@@ -78,7 +88,9 @@ final class ArchiveLine implements Disposable {
 
     /** Archives a file that the server itself asks for, and then archives ahead the files that are ready. */
     Mono<Void> pushAndGoOn(Path file) {
-        return push(file).doOnSuccess(stored -> goOn());
+        return Mono.fromSupplier(() -> ServerStamp.of(dataDirectory))
+                .subscribeOn(files)
+                .flatMap(server -> push(file).doOnSuccess(stored -> goOn(server)));
     }
 
     /**
@@ -92,8 +104,9 @@ final class ArchiveLine implements Disposable {
                 .flatMap(passage -> passage.end.asMono());
     }
 
-    private void goOn() {
+    private void goOn(ServerStamp server) {
         synchronized (this) {
+            asker = server;
             goesAheadUntil = files.now(TimeUnit.MILLISECONDS) + ASKED_LATELY_MILLIS;
         }
         lookAhead();
@@ -101,6 +114,12 @@ final class ArchiveLine implements Disposable {
 
     /** Returns the passage of this very file if there is one, and begins a new one otherwise. */
     private Passage passage(String name, FileStamp stamp, Path file) {
+        synchronized (beginning) {
+            return knownOrBegun(name, stamp, file);
+        }
+    }
+
+    private Passage knownOrBegun(String name, FileStamp stamp, Path file) {
         Passage old;
         Passage begun;
         Mono<Void> turn;
@@ -166,8 +185,10 @@ final class ArchiveLine implements Disposable {
         try {
             List<String> names = ready.names();
             forgetAllBut(Set.copyOf(names));
+            // Taken after the listing, so it is not older than any of these files.
+            ServerStamp server = ServerStamp.of(dataDirectory);
             for (String name : names) {
-                if (!hasRoom()) {
+                if (!mayGoAhead(server)) {
                     return;
                 }
                 Path file = Path.of("pg_wal", name);
@@ -179,8 +200,11 @@ final class ArchiveLine implements Disposable {
         }
     }
 
-    private synchronized boolean hasRoom() {
-        return goesAheadUntil > files.now(TimeUnit.MILLISECONDS) && !disposed && underWay() < most;
+    private synchronized boolean mayGoAhead(ServerStamp server) {
+        return server.equals(asker)
+                && goesAheadUntil > files.now(TimeUnit.MILLISECONDS)
+                && !disposed
+                && underWay() < most;
     }
 
     /** Forgets the stored files that PostgreSQL no longer lists, since it has taken note of them. */

@@ -19,6 +19,8 @@ import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -199,6 +201,46 @@ final class ArchiveLineTest {
         files.advanceTimeBy(Duration.ofMinutes(11));
         ready(segment(2));
 
+        line.lookAhead();
+        files.advanceTime();
+
+        assertThat(begun).containsExactly(segment(1));
+    }
+
+    private void archiveTheFirstSegment() throws IOException {
+        ready(segment(1));
+        StepVerifier first =
+                StepVerifier.create(asked(segment(1))).expectComplete().verifyLater();
+        files.advanceTime();
+        done(segment(1));
+        first.verify(LONG);
+        noted(segment(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postmaster.pid", "postgresql.conf", "postgresql.auto.conf"})
+    void server_thatWasRestartedOrReconfigured_isNotArchivedFor_untilItAsksAgain(String changed) throws IOException {
+        Files.writeString(data.resolve(changed), "before");
+        archiveTheFirstSegment();
+
+        Files.writeString(data.resolve(changed), "afterwards");
+        ready(segment(2), segment(3));
+        line.lookAhead();
+        files.advanceTime();
+        assertThat(begun).containsExactly(segment(1));
+
+        calls.add(asked(segment(2)).subscribe());
+        files.advanceTime();
+        done(segment(2));
+        assertThat(begun).containsExactly(segment(1), segment(2), segment(3));
+    }
+
+    @Test
+    void server_thatStopsAskingWithoutAnySign_isSoonNotArchivedFor() throws IOException {
+        archiveTheFirstSegment();
+
+        files.advanceTimeBy(Duration.ofSeconds(11));
+        ready(segment(2));
         line.lookAhead();
         files.advanceTime();
 
