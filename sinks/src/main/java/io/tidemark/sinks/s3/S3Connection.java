@@ -46,7 +46,7 @@ public final class S3Connection implements AutoCloseable {
     /**
      * What a connection needs from the process.
      *
-     * @param memory for the parts of uploads, one for the whole process
+     * @param memory for the parts of uploads; connections may share it
      * @param files runs what may block: reading credentials, resolving host names
      * @param partRetry decides how a part of a multipart upload is sent again; called once for each part
      * @param clock for locks, and to compare with the store's clock
@@ -130,6 +130,7 @@ public final class S3Connection implements AutoCloseable {
             S3Settings settings, CredentialSource source, SdkAsyncHttpClient http, Executor completions) {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .credentialsProvider(source)
+                .putAuthScheme(new PlainHttpSigner())
                 .httpClient(http)
                 .forcePathStyle(settings.addressing() == S3Settings.Addressing.PATH)
                 .multipartEnabled(false)
