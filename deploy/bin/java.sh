@@ -71,7 +71,8 @@ options="$options -Djdk.util.jar.enableMultiRelease=false"
 case $verb in
     archive-push | archive-get) options="$options -Xmx96m" ;;
     # The daemon runs all the time, so it uses little memory: it reuses its buffers, and gives back unused heap.
-    daemon) options="$options -Xms16m -Xmx128m -XX:MaxNewSize=24m -XX:MaxDirectMemorySize=160m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
+    # Netty would make two pools of buffers for each processor, and each takes 4 MiB at least.
+    daemon) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m -Xmx128m -XX:MaxNewSize=24m -XX:MaxDirectMemorySize=160m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
     *) options="$options -XX:MaxRAMPercentage=25" ;;
 esac
 # By default the C library keeps the memory that the compression library has released, separately for each thread.

@@ -2,6 +2,7 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.tidemark.pipeline.ProgramUnderTest.Ended;
 import io.tidemark.pipeline.backup.FakeCluster;
 import java.io.IOException;
@@ -65,6 +66,31 @@ final class EveryNightTest {
             assertThat(ended.out()).as(answer).isNotBlank();
             assertThat(ended.err()).as(answer).isEmpty();
         }
+    }
+
+    @Test
+    void repository_withRulesOfItsOwn_keepsWhatTheseSay() throws Exception {
+        String own = " --set repository.second.retention.keep-last=2";
+        for (int i = 0; i < 3; i++) {
+            assertThat(tidemark.run(("backup --from-directory " + data + own).split(" "))
+                            .code())
+                    .isZero();
+        }
+
+        assertThat(kept("--repository local" + own)).isEqualTo(1);
+        assertThat(kept("--repository second" + own)).isEqualTo(2);
+        assertThat(kept("--repository second")).isEqualTo(1);
+        assertThat(kept("--repository local --set repository.local.retention.window=30d"))
+                .isEqualTo(3);
+    }
+
+    /** Counts the backups that a rule keeps. The others stay too, because no WAL is archived here. */
+    private long kept(String options) throws Exception {
+        Ended ended = tidemark.run(("expire --dry-run --json " + options).split(" "));
+        assertThat(ended.code()).as(ended.err()).isZero();
+        return JsonParser.parseString(ended.out()).getAsJsonObject().getAsJsonArray("backups").asList().stream()
+                .filter(backup -> !backup.toString().contains("no newer backup has all"))
+                .count();
     }
 
     @Test

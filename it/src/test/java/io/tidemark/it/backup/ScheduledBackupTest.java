@@ -9,11 +9,13 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The daemon takes backups by its schedule, and is killed during one. */
+/** The daemon takes backups by its schedule, and is killed or stopped during one. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ScheduledBackupTest {
@@ -51,10 +53,12 @@ final class ScheduledBackupTest {
             ledger.write(session, 30);
         }
         // With this limit, the backup takes long enough for the test to see it.
-        startService(server, "backup.max-rate=2MiB");
+        Programs.Running service = startService(server, "backup.max-rate=2MiB");
         Cluster.await(server, () -> count("/intent/") == 1, "a backup has begun");
 
+        ProcessHandle job = service.process().children().findFirst().orElseThrow();
         assertThat(cluster.killDaemons()).isPositive();
+        Cluster.await(server, () -> hasEnded(job), "the backup's process has followed the service");
         assertThat(count("/manifest")).isZero();
         startService(server, "backup.max-rate=1GiB");
         Cluster.await(server, () -> taken(server) == 1, "the service has taken the backup");
@@ -74,8 +78,45 @@ final class ScheduledBackupTest {
         server.stop();
     }
 
-    private void startService(PostgresServer server, String rate) {
-        cluster.product()
+    @Test
+    void daemonStoppedDuringABackup_leavesNoProcess_andABrokenFileDoesNotStopItsBackups(TestEnvironment environment)
+            throws Exception {
+        try (Cluster other = Cluster.of(environment)) {
+            other.initRepositories();
+            PostgresServer server = other.newServer(Map.of("archive_command", "false"));
+            server.start();
+            Programs.Running service = startService(other, server, "backup.max-rate=1MiB");
+            Cluster.await(server, () -> other.run("daemon", "status").output().contains("as a service"), "a service");
+            Files.writeString(other.product().configuration(), "no: [setting");
+
+            try (Connection session = server.connect()) {
+                Cluster.await(session, "SELECT count(*) > 0 FROM pg_stat_replication", "a backup has begun");
+            }
+            ProcessHandle job = service.process().children().findFirst().orElseThrow();
+            service.process().destroy();
+
+            Programs.Outcome ended = service.outcome(Duration.ofMinutes(1));
+            assertThat(ended.exit()).as(ended.said()).isZero();
+            assertThat(ended.errors()).doesNotContain("TM-SCH-002", "TM-SCH-003");
+            assertThat(hasEnded(job)).isTrue();
+        }
+    }
+
+    /** A process that has ended has no command line, even if nobody has waited for it yet. */
+    private static boolean hasEnded(ProcessHandle process) {
+        try {
+            return Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline")).length == 0;
+        } catch (IOException gone) {
+            return true;
+        }
+    }
+
+    private Programs.Running startService(PostgresServer server, String rate) {
+        return startService(cluster, server, rate);
+    }
+
+    private static Programs.Running startService(Cluster cluster, PostgresServer server, String rate) {
+        return cluster.product()
                 .start(
                         "daemon",
                         "--set",

@@ -17,7 +17,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /** A MinIO server, as a process if the program can be installed, otherwise in a container. */
-final class Minio implements S3Server, AutoCloseable {
+public final class Minio implements S3Server, AutoCloseable {
     private static final CondaProgram PROGRAM = new CondaProgram("minio", "minio-server=2025.01.20.14.49.07");
     private static final DockerImageName IMAGE = DockerImageName.parse("minio/minio:RELEASE.2025-09-07T16-13-09Z");
     private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");

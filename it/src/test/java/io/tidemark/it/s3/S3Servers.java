@@ -58,7 +58,7 @@ public final class S3Servers {
     }
 
     /** Returns the shared MinIO. Tests must not stop it; they are skipped if it cannot be installed. */
-    synchronized Minio minio() {
+    public synchronized Minio minio() {
         if (minio == null) {
             minio = Minio.startedIn(newDirectory("minio"));
         }

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.backup.pack.Spill;
 import io.tidemark.pipeline.backup.pack.Tally;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.parent.IndexRoom;
 import io.tidemark.pipeline.backup.parent.ParentSearch;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
@@ -50,7 +51,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -219,7 +219,8 @@ public final class BackupRun implements AutoCloseable {
                             origin,
                             targets.remaining().stream()
                                     .map(BackupTarget::objects)
-                                    .toList());
+                                    .toList(),
+                            new IndexRoom(settings.indexBytes(), settings.spillDirectory(), parts.files()));
                     return choose(search, MOST_CHOICES);
                 })
                 .doOnNext(this::buildOn)
@@ -352,11 +353,7 @@ public final class BackupRun implements AutoCloseable {
         List<ManifestLine.Pack> all = new ArrayList<>(earlier.packs(packing.used()));
         all.addAll(packs);
         all.sort(Comparator.comparingInt(ManifestLine.Pack::number));
-        Set<Integer> missing = new TreeSet<>(packing.used());
-        all.forEach(pack -> missing.remove(pack.number()));
-        if (!missing.isEmpty()) {
-            throw Tally.disorder("files refer to the packs " + missing + ", which were not stored");
-        }
+        packing.requireAmong(all);
         return all;
     }
 

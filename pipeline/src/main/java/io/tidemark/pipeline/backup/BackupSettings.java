@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup;
 
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
+import io.tidemark.pipeline.stage.Compress;
 import java.nio.file.Path;
 
 /**
@@ -9,7 +10,7 @@ import java.nio.file.Path;
  * @param level compression level of Zstandard, 1 to 19
  * @param chunksInFlight how many chunks are read, checked and compressed at the same time; each takes 2 MiB
  * @param packBytes size at which a pack is finished; two packs are in memory at a time, outside the heap
- * @param sortBytes how many bytes of the manifest are sorted at a time, on the heap
+ * @param sortBytes how many bytes of a manifest are sorted at a time, on the heap; ours and the server's each take that much
  * @param spillDirectory where the rest of a long manifest waits, encrypted under a key that only this process has
  * @param tool name and version of this program, stored with each object
  */
@@ -18,7 +19,7 @@ public record BackupSettings(
     /** The usual size of a pack. */
     public static final long PACK_BYTES = 64L << 20;
 
-    private static final int SORT_BYTES = 8 << 20;
+    private static final int MOST_SORT_BYTES = 8 << 20;
     private static final long LEAST_PACK_BYTES = 4L << 20;
 
     public BackupSettings {
@@ -29,18 +30,31 @@ public record BackupSettings(
     }
 
     /**
-     * Returns settings that fit into a memory budget: a quarter of it for each of the two packs, an eighth for chunks.
+     * Returns settings that fit into a memory budget. In sixteenths of it, each of the two packs gets four, the chunks three,
+     * sorting one, and the index of the earlier backup one. The other three are for {@linkplain #partBytes uploads}.
      *
      * @param memoryBytes for all buffers together
      */
     public static BackupSettings within(long memoryBytes, int workers, int level, Path spillDirectory, String tool) {
-        long chunks = Math.max(2, memoryBytes / 8 / ChunkSlot.BYTES);
+        // For two chunks that are worked on, a third one is being read.
+        long chunkBytes = ChunkSlot.BYTES * 3L / 2 + Compress.extraBytes(level);
+        long chunks = Math.max(2, memoryBytes / 16 * 3 / chunkBytes);
         return new BackupSettings(
                 level,
                 (int) Math.min(2L * workers, chunks),
                 Math.max(LEAST_PACK_BYTES, Math.min(PACK_BYTES, memoryBytes / 4)),
-                SORT_BYTES,
+                (int) Math.min(MOST_SORT_BYTES, memoryBytes / 32),
                 spillDirectory,
                 tool);
+    }
+
+    /** Returns the share of a memory budget for the parts of uploads to buckets. */
+    public static long partBytes(long memoryBytes) {
+        return memoryBytes / 16 * 3;
+    }
+
+    /** Returns how large the index of the earlier backup's files may be on the heap. */
+    long indexBytes() {
+        return 2L * sortBytes;
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
+import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
 import io.tidemark.pipeline.cli.extras.DemoCommand;
 import io.tidemark.pipeline.cli.info.InfoCommand;
 import io.tidemark.pipeline.cli.info.TimelineCommand;
@@ -67,6 +68,7 @@ public final class Commands {
         List<Object> commands = new ArrayList<>();
         all().values().forEach(commands::addAll);
         commands.add(new ManPagesCommand());
+        commands.add(new ScheduledBackupCommand());
         return commandLine(commands);
     }
 

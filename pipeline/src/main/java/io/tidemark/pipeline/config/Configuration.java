@@ -81,13 +81,22 @@ public record Configuration(
                 .toList();
     }
 
+    /** Returns the places of all repositories that are in buckets. */
+    public List<RepositoryPlace.Bucket> buckets() {
+        return repositories.values().stream()
+                .map(RepositorySettings::place)
+                .filter(RepositoryPlace.Bucket.class::isInstance)
+                .map(RepositoryPlace.Bucket.class::cast)
+                .toList();
+    }
+
     /**
      * Returns whether both configurations store and fetch WAL in the same way. Limits of the process, settings of the daemon,
      * and the rules for taking and removing backups make no difference to that.
      */
     public boolean archivesLike(Configuration other) {
         return archived(clusters).equals(archived(other.clusters))
-                && repositories.equals(other.repositories)
+                && stored(repositories).equals(stored(other.repositories))
                 && keys.equals(other.keys)
                 && archivePush.equals(other.archivePush)
                 && archiveGet.equals(other.archiveGet)
@@ -96,6 +105,12 @@ public record Configuration(
 
     private static List<ClusterSettings> archived(SortedMap<String, ClusterSettings> clusters) {
         return clusters.values().stream().map(ClusterSettings::withoutBackups).toList();
+    }
+
+    private static List<RepositorySettings> stored(SortedMap<String, RepositorySettings> repositories) {
+        return repositories.values().stream()
+                .map(one -> new RepositorySettings(one.name(), one.place(), one.requirement()))
+                .toList();
     }
 
     private static String names(SortedMap<String, ?> map) {

@@ -7,7 +7,13 @@ import java.util.List;
  *
  * @param remarks one line for each setting that was written but has no effect
  */
-public record EffectiveConfiguration(Configuration configuration, List<Line> lines, List<String> remarks) {
+public record EffectiveConfiguration(Configuration configuration, List<Line> lines, List<String> remarks, Text file) {
+    /**
+     * The configuration file as it was read.
+     *
+     * @param content empty if there is no file
+     */
+    public record Text(String name, String content) {}
 
     /**
      * One setting that is in force.

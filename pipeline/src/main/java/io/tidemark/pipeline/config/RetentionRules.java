@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which backups and which WAL are kept: {@code cluster.<name>.retention}. A rule that is not set is null. If no rule is set,
+ * Which backups and which WAL are kept: {@code cluster.<name>.retention} or {@code repository.<name>.retention}. A rule that is not set is null. If no rule is set,
  * nothing is ever removed.
  *
  * @param last how many of the newest backups are kept
@@ -25,6 +25,14 @@ public record RetentionRules(
     /** The default: everything is kept. */
     public static final RetentionRules NONE =
             new RetentionRules(null, null, null, null, null, null, null, Duration.ofDays(7));
+
+    /** Returns a repository's own rules with the grace period of these; if it has none, returns these. */
+    public RetentionRules replacedBy(RetentionRules own) {
+        return own.isPolicy()
+                ? new RetentionRules(
+                        own.last, own.daily, own.weekly, own.monthly, own.yearly, own.within, own.window, grace)
+                : this;
+    }
 
     /** Returns whether any rule says which backups are kept. */
     public boolean choosesBackups() {

@@ -158,7 +158,7 @@ public final class BackgroundStart {
         // These variables belong to PostgreSQL's service. With them, the daemon would report to systemd in the name
         // of PostgreSQL.
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeAll(List.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"));
+        environment.keySet().removeAll(Systemd.VARIABLES);
         Process process = builder.start();
         process.getOutputStream().close();
         try {

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
  * Reports the daemon's state to systemd, if systemd has started it and expects that. It runs systemd's own program for this,
  * because Java has no datagrams on Unix sockets. Every method blocks for a short time.
  */
-final class Systemd {
+public final class Systemd {
+    /** With these variables a process reports to systemd in the name of its unit. Children must not inherit them. */
+    public static final List<String> VARIABLES = List.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
+
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Map<String, String> environment;

@@ -36,7 +36,7 @@ import reactor.core.scheduler.Scheduler;
  * still delete its parts in the background.
  */
 final class Buckets {
-    private final S3Connection.Tools tools;
+    private final Supplier<S3Connection.Tools> tools;
     private final AccessKey accessKey;
     private final Random random;
     private final Map<Bucket, Opening> openings = new ConcurrentHashMap<>();
@@ -62,10 +62,19 @@ final class Buckets {
         }
     }
 
-    /** @param partRetry how often, and for how long, a part of an upload is sent again */
-    Buckets(Scheduler files, Clock clock, Random random, RetryPolicy partRetry, Map<String, String> environment) {
-        this.tools = new S3Connection.Tools(
-                new PartMemory(PartMemory.BYTES),
+    /**
+     * @param partRetry how often, and for how long, a part of an upload is sent again
+     * @param partBytes memory for the parts of each bucket. Buckets do not share it, so one that hangs holds up no other
+     */
+    Buckets(
+            Scheduler files,
+            Clock clock,
+            Random random,
+            RetryPolicy partRetry,
+            long partBytes,
+            Map<String, String> environment) {
+        this.tools = () -> new S3Connection.Tools(
+                new PartMemory(partBytes),
                 files,
                 () -> partRetry.retry("put a part", random, files),
                 clock,
@@ -89,7 +98,7 @@ final class Buckets {
     /** Returns the store of a cluster in a bucket. May be called from any thread. The first call for a bucket may block. */
     S3Store store(Bucket bucket, String cluster) {
         return openings.computeIfAbsent(bucket, place -> new Opening())
-                .get(() -> S3Connection.open(bucket.s3(), credentials(bucket.identity()), tools))
+                .get(() -> S3Connection.open(bucket.s3(), credentials(bucket.identity()), tools.get()))
                 .store(cluster);
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
+import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -26,6 +27,7 @@ import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.local.LocalDirectoryStore;
+import io.tidemark.sinks.s3.PartMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +125,19 @@ public final class ConfiguredSite implements Site {
 
     private Buckets buckets() {
         if (buckets == null) {
-            buckets = new Buckets(files(), clock(), random(), RetryPolicy.within(PART_DEADLINE), engine.environment());
+            buckets = new Buckets(
+                    files(), clock(), random(), RetryPolicy.within(PART_DEADLINE), partBytes(), engine.environment());
         }
         return buckets;
+    }
+
+    /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
+    private long partBytes() {
+        long all = occasion == Occasion.COMMAND
+                ? BackupSettings.partBytes(
+                        MemoryBudget.bytesWithin(configuration().limits()))
+                : MemoryBudget.PARTS_OF_WAL;
+        return PartMemory.share(all, configuration().buckets().size());
     }
 
     /** Returns why this node may not write to the bucket; null if it may. */

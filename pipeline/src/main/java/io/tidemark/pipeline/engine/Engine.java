@@ -45,13 +45,6 @@ public final class Engine {
         return new ConfiguredSite(this, configuration, events, occasion);
     }
 
-    /**
-     * Returns an engine with its own threads and memory, for work that must not hold up other work. The caller has to end it.
-     */
-    public Engine another() {
-        return new Engine(clock, environment);
-    }
-
     public Clock clock() {
         return clock;
     }
@@ -87,10 +80,10 @@ public final class Engine {
         return loops;
     }
 
-    /** Returns the memory for buffers: as much as is configured, but not more than the machine or the control group has. */
+    /** The first configuration that needs the budget decides how large it is. */
     public synchronized MemoryBudget memory(Limits limits) {
         if (memory == null) {
-            memory = new MemoryBudget(Math.min(limits.memoryBytes(), BufferMemory.here()));
+            memory = new MemoryBudget(MemoryBudget.bytesWithin(limits));
         }
         return memory;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine;
 
+import io.tidemark.pipeline.config.Limits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +15,9 @@ import reactor.core.publisher.Sinks;
  * the order in which it has asked. Work ahead of time takes what is free, or is left out. May be used from any thread.
  */
 public final class MemoryBudget {
+    /** For the parts of uploads of WAL, in all buckets together. They are on the heap, of which the daemon has 128 MiB. */
+    public static final long PARTS_OF_WAL = 48L << 20;
+
     private final long total;
     private final Deque<Lease> waiting = new ArrayDeque<>();
     private long free;
@@ -54,6 +58,11 @@ public final class MemoryBudget {
     public MemoryBudget(long total) {
         this.total = total;
         this.free = total;
+    }
+
+    /** Returns the memory for buffers: as much as is configured, but not more than the machine or the control group has. */
+    public static long bytesWithin(Limits limits) {
+        return Math.min(limits.memoryBytes(), BufferMemory.here());
     }
 
     public long total() {

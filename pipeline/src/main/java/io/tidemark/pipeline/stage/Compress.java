@@ -34,6 +34,14 @@ public final class Compress {
         this.cpu = cpu;
     }
 
+    /**
+     * Returns how much more memory one compression takes at this level than at the lowest ones, rounded up. It is for Zstandard's
+     * tables, outside of the heap.
+     */
+    public static long extraBytes(int level) {
+        return level <= 4 ? 0 : level <= 12 ? 12L << 20 : 20L << 20;
+    }
+
     public Flux<ByteBuf> apply(Flux<ByteBuf> source) {
         return MachineFlux.on(cpu, source, () -> new Compressing(level));
     }

@@ -140,6 +140,7 @@ final class SecretsStayInTheirFilesTest {
                 Clock.systemUTC(),
                 new Random(1),
                 new RetryPolicy(moment, moment, moment, moment),
+                1 << 20,
                 Map.of());
         try {
             var unused = buckets.store((RepositoryPlace.Bucket) place, "prod")

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The memory for all {@link Part}s of a process. Its size does not depend on the number and length of the objects. An upload
+ * The memory for the {@link Part}s of uploads. Its size does not depend on the number and length of the objects. An upload
  * waits for its turn if there is no room, and pages are reused. Any thread may use it.
  */
 public final class PartMemory {
@@ -17,14 +17,18 @@ public final class PartMemory {
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<byte[]> pages = new ArrayDeque<>();
+    private final long total;
     private long free;
 
-    /** @param bytes for all parts together, at least {@link PartPlan#GREATEST_PART} */
+    /** @param bytes for all parts together. A part that is longer than this is made when no other one exists */
     public PartMemory(long bytes) {
-        if (bytes < PartPlan.GREATEST_PART) {
-            throw new IllegalArgumentException("memory of " + bytes + " bytes for parts of " + PartPlan.GREATEST_PART);
-        }
+        this.total = bytes;
         this.free = bytes;
+    }
+
+    /** Returns how much each of several buckets gets of some memory, of which at most {@link #BYTES} are used. */
+    public static long share(long bytes, int buckets) {
+        return Math.min(bytes, BYTES) / Math.max(1, buckets);
     }
 
     /** Receives a part once there is room for it. */
@@ -62,7 +66,7 @@ public final class PartMemory {
     private void grant() {
         List<Waiting> granted = new ArrayList<>();
         synchronized (this) {
-            while (!waiting.isEmpty() && waiting.peek().bytes <= free) {
+            while (!waiting.isEmpty() && (waiting.peek().bytes <= free || free == total)) {
                 Waiting next = waiting.remove();
                 free -= next.bytes;
                 granted.add(next);

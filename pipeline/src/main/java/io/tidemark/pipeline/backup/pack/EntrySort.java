@@ -14,14 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts any number of entries in bounded memory: sorts them in runs, writes each full run to a temporary file, and merges all
- * runs at the end. Blocks on files; for one thread at a time.
+ * runs at the end. Many runs are merged on the way, since each takes memory while it is read. Blocks on files; for one thread at a time.
  */
 public final class EntrySort {
     private static final int BUFFER_BYTES = 1 << 14;
 
+    /** The buffers for reading one run. */
+    private static final int READER_BYTES = 160 << 10;
+
     private final Spill spill;
     private final int runBytes;
-    private final List<Spill.Run> runs = new ArrayList<>();
+    private final int mostMerged;
+
+    /** The runs on disk. One of level n + 1 is made of {@link #mostMerged} runs of level n. */
+    private final List<List<Spill.Run>> levels = new ArrayList<>();
+
     private List<SortedEntry> held = new ArrayList<>();
     private long heldBytes;
 
@@ -29,6 +36,8 @@ public final class EntrySort {
     public EntrySort(Spill spill, int runBytes) {
         this.spill = spill;
         this.runBytes = runBytes;
+        // Three levels are enough for millions of entries, and the last merge reads from all levels.
+        this.mostMerged = Math.max(4, runBytes / READER_BYTES / 3);
     }
 
     public void add(SortedEntry entry) throws IOException {
@@ -36,9 +45,10 @@ public final class EntrySort {
         heldBytes += entry.heapBytes();
         if (heldBytes > runBytes) {
             Collections.sort(held);
-            runs.add(spilled(held));
+            Spill.Run run = spilled(new Merge(List.of(new Source(held))));
             held = new ArrayList<>();
             heldBytes = 0;
+            keep(run, 0);
         }
     }
 
@@ -47,18 +57,33 @@ public final class EntrySort {
         Collections.sort(held);
         List<Source> sources = new ArrayList<>();
         sources.add(new Source(held));
-        for (Spill.Run run : runs) {
-            sources.add(new Source(new DataInputStream(new BufferedInputStream(spill.read(run), BUFFER_BYTES))));
-        }
+        levels.forEach(runs -> runs.forEach(run -> sources.add(source(run))));
         return new Merge(sources);
     }
 
-    private Spill.Run spilled(List<SortedEntry> sorted) throws IOException {
+    private Source source(Spill.Run run) {
+        return new Source(new DataInputStream(new BufferedInputStream(spill.read(run), BUFFER_BYTES)));
+    }
+
+    private void keep(Spill.Run run, int level) throws IOException {
+        if (level == levels.size()) {
+            levels.add(new ArrayList<>());
+        }
+        List<Spill.Run> runs = levels.get(level);
+        runs.add(run);
+        if (runs.size() == mostMerged) {
+            Spill.Run merged = spilled(new Merge(runs.stream().map(this::source).toList()));
+            runs.clear();
+            keep(merged, level + 1);
+        }
+    }
+
+    private Spill.Run spilled(Merge sorted) throws IOException {
         Spill.Writer run = spill.newRun();
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(run, BUFFER_BYTES));
-        for (SortedEntry entry : sorted) {
+        for (Optional<SortedEntry> entry = sorted.next(); entry.isPresent(); entry = sorted.next()) {
             out.writeBoolean(true);
-            entry.writeTo(out);
+            entry.get().writeTo(out);
         }
         out.writeBoolean(false);
         out.flush();

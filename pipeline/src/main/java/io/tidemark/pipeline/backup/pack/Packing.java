@@ -106,6 +106,15 @@ public final class Packing implements AutoCloseable {
         return used;
     }
 
+    /** Fails if a file refers to a pack that is not among these. Called after the last piece. */
+    public synchronized void requireAmong(List<ManifestLine.Pack> stored) {
+        Set<Integer> missing = new TreeSet<>(used);
+        stored.forEach(pack -> missing.remove(pack.number()));
+        if (!missing.isEmpty()) {
+            throw Tally.disorder("files refer to the packs " + missing + ", which were not stored");
+        }
+    }
+
     /** Returns the key captures of unchanged files. Complete after the last piece. */
     public synchronized Set<Capture> keys() {
         return keys;

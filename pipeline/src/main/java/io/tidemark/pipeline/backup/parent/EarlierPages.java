@@ -95,12 +95,12 @@ public final class EarlierPages {
      * @param left packs of the interrupted backups, the earliest backup first
      * @param repository where the packs are read
      */
-    Mono<EarlierPages> with(List<Pack> left, SealedObjects repository, BackedUpCluster origin) {
+    Mono<EarlierPages> with(List<Pack> left, SealedObjects repository, BackedUpCluster origin, IndexRoom room) {
         Map<Integer, Pack> all = new HashMap<>(packs);
         left.forEach(pack -> all.put(pack.number(), pack));
         FileIndex known = parent == null ? new FileIndex() : files;
         return new PackIndexes(repository, origin.system())
-                .into(known, left)
+                .into(known, room, left)
                 .map(count -> new EarlierPages(
                         parent,
                         whyFull,

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.backup.parent;
 
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -12,16 +13,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileIndex {
     private static final int FIRST_ROOM = 1 << 10;
+
+    /** A buffer has at most 2 GiB. Files beyond three quarters of this number are not remembered, and so are stored again. */
+    private static final int MOST_ROOM = 1 << 25;
     /** Start value of FNV-1a. The last step of MurmurHash3 then spreads the bits. */
     private static final long FIRST_HASH = 0xcbf29ce484222325L;
 
-    /** Five numbers a file: pack, stored length, length, checksum, kind. Pack 0 marks a free place. */
-    private static final int NUMBERS = 5;
+    // Where the values of a file are in its place. Pack 0 marks a free place.
+    private static final int HASH = 0;
+    private static final int OFFSET = 8;
+    private static final int STAMP = 16;
+    private static final int PACK = 24;
+    private static final int STORED_LENGTH = 28;
+    private static final int LENGTH = 32;
+    private static final int CHECKSUM = 36;
+    private static final int KIND = 40;
+    private static final int PLACE_BYTES = 44;
 
-    private long[] hashes = new long[FIRST_ROOM];
-    private long[] offsets = new long[FIRST_ROOM];
-    private long[] stamps = new long[FIRST_ROOM];
-    private int[] numbers = new int[NUMBERS * FIRST_ROOM];
+    private ByteBuffer table = ByteBuffer.allocate(FIRST_ROOM * PLACE_BYTES);
     private int size;
 
     /**
@@ -39,71 +48,76 @@ final class FileIndex {
         }
     }
 
-    void put(FilePath path, Entry entry) {
-        if (4 * size >= 3 * hashes.length) {
-            grow();
+    /**
+     * Blocks if the index has to grow.
+     *
+     * @param hash see {@link #hash}
+     */
+    void put(long hash, Entry entry, IndexRoom room) {
+        int places = table.capacity() / PLACE_BYTES;
+        if (4L * size >= 3L * places) {
+            if (places == MOST_ROOM) {
+                return;
+            }
+            grow(room.take(2 * table.capacity()));
         }
-        put(hash(path), entry);
+        store(hash, entry);
     }
 
     @Nullable
     Entry find(FilePath path) {
         int place = place(hash(path));
-        return numbers[NUMBERS * place] == 0 ? null : at(place);
+        return table.getInt(place + PACK) == 0 ? null : at(table, place);
     }
 
-    private Entry at(int place) {
-        int first = NUMBERS * place;
+    private static Entry at(ByteBuffer table, int place) {
         return new Entry(
-                new ChunkReference(numbers[first], offsets[place], numbers[first + 1], numbers[first + 2]),
-                stamps[place],
-                numbers[first + 3],
-                numbers[first + 4]);
+                new ChunkReference(
+                        table.getInt(place + PACK),
+                        table.getLong(place + OFFSET),
+                        table.getInt(place + STORED_LENGTH),
+                        table.getInt(place + LENGTH)),
+                table.getLong(place + STAMP),
+                table.getInt(place + CHECKSUM),
+                table.getInt(place + KIND));
     }
 
-    private void put(long hash, Entry entry) {
+    private void store(long hash, Entry entry) {
         int place = place(hash);
-        int first = NUMBERS * place;
-        size += numbers[first] == 0 ? 1 : 0;
-        hashes[place] = hash;
-        offsets[place] = entry.layout().offset();
-        stamps[place] = entry.stamp();
-        numbers[first] = entry.layout().pack();
-        numbers[first + 1] = entry.layout().storedLength();
-        numbers[first + 2] = entry.layout().length();
-        numbers[first + 3] = entry.crc32c();
-        numbers[first + 4] = entry.kind();
+        size += table.getInt(place + PACK) == 0 ? 1 : 0;
+        table.putLong(place + HASH, hash)
+                .putLong(place + OFFSET, entry.layout().offset())
+                .putLong(place + STAMP, entry.stamp())
+                .putInt(place + PACK, entry.layout().pack())
+                .putInt(place + STORED_LENGTH, entry.layout().storedLength())
+                .putInt(place + LENGTH, entry.layout().length())
+                .putInt(place + CHECKSUM, entry.crc32c())
+                .putInt(place + KIND, entry.kind());
     }
 
-    /** Returns the place of the hash, or the free place where it belongs. */
+    /** Returns the position of the hash in the table, or of the free place where it belongs. */
     private int place(long hash) {
-        int mask = hashes.length - 1;
-        int place = (int) (hash ^ hash >>> 32) & mask;
-        while (numbers[NUMBERS * place] != 0 && hashes[place] != hash) {
-            place = place + 1 & mask;
+        int mask = table.capacity() / PLACE_BYTES - 1;
+        int number = (int) (hash ^ hash >>> 32) & mask;
+        while (table.getInt(number * PLACE_BYTES + PACK) != 0 && table.getLong(number * PLACE_BYTES + HASH) != hash) {
+            number = number + 1 & mask;
         }
-        return place;
+        return number * PLACE_BYTES;
     }
 
-    private void grow() {
-        FileIndex larger = new FileIndex();
-        larger.hashes = new long[2 * hashes.length];
-        larger.offsets = new long[2 * hashes.length];
-        larger.stamps = new long[2 * hashes.length];
-        larger.numbers = new int[2 * numbers.length];
-        for (int place = 0; place < hashes.length; place++) {
-            if (numbers[NUMBERS * place] != 0) {
-                larger.put(hashes[place], at(place));
+    private void grow(ByteBuffer larger) {
+        ByteBuffer old = table;
+        table = larger;
+        size = 0;
+        for (int place = 0; place < old.capacity(); place += PLACE_BYTES) {
+            if (old.getInt(place + PACK) != 0) {
+                store(old.getLong(place + HASH), at(old, place));
             }
         }
-        hashes = larger.hashes;
-        offsets = larger.offsets;
-        stamps = larger.stamps;
-        numbers = larger.numbers;
-        size = larger.size;
     }
 
-    private static long hash(FilePath path) {
+    /** Returns the number by which a file is found. */
+    static long hash(FilePath path) {
         long hash = FIRST_HASH;
         for (byte next : path.bytes()) {
             hash = (hash ^ next & 0xff) * 0x100000001b3L;

@@ -25,6 +25,7 @@ import reactor.core.publisher.Mono;
 /** Reads the index at the end of each pack to find out which files were stored completely. */
 final class PackIndexes {
     private static final int AT_ONCE = 8;
+    private static final int AHEAD = 256;
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -35,13 +36,14 @@ final class PackIndexes {
     }
 
     /** A file's layout. It is written after the file's last chunk, so the file is complete. */
-    private record Found(PackIndexLine line, ChunkReference layout) {}
+    private record Found(long hash, ChunkReference layout) {}
 
     /** Adds the layouts in these packs to the index; later packs replace earlier ones. Emits the number of layouts. */
-    Mono<Long> into(FileIndex files, List<Pack> packs) {
+    Mono<Long> into(FileIndex files, IndexRoom room, List<Pack> packs) {
         return Flux.fromIterable(packs)
                 .flatMapSequential(this::layouts, AT_ONCE)
-                .doOnNext(found -> files.put(found.line().path(), FileIndex.Entry.of(found.layout())))
+                .publishOn(room.files(), AHEAD)
+                .doOnNext(found -> files.put(found.hash(), FileIndex.Entry.of(found.layout()), room))
                 .count();
     }
 
@@ -64,7 +66,8 @@ final class PackIndexes {
                     .map(line -> PackIndexLine.read(line.getBytes(StandardCharsets.UTF_8)))
                     .filter(line -> line.what() instanceof PackIndexLine.Part.FileLayout)
                     .map(line -> new Found(
-                            line, new ChunkReference(pack.number(), line.offset(), line.storedLength(), line.length())))
+                            FileIndex.hash(line.path()),
+                            new ChunkReference(pack.number(), line.offset(), line.storedLength(), line.length())))
                     .toList();
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             throw new IntegrityFailed("the index of pack " + pack.label() + "/" + pack.number() + ": " + e, e);

@@ -44,12 +44,14 @@ final class ParentReading {
     private static final int UNCHECKED = 2;
 
     private final SystemIdentifier system;
+    private final IndexRoom room;
     private final Map<Integer, Pack> packs = new HashMap<>();
     private final FileIndex files = new FileIndex();
     private final List<Capture> captures = new ArrayList<>();
     private Instant settled = Instant.MIN;
 
-    ParentReading(SystemIdentifier system) {
+    ParentReading(SystemIdentifier system, IndexRoom room) {
+        this.room = room;
         this.system = system;
     }
 
@@ -61,7 +63,7 @@ final class ParentReading {
         } else if (line instanceof Pack pack) {
             packs.put(pack.number(), pack);
         } else if (line instanceof StoredFile file && file.layout() != null) {
-            files.put(file.path(), entry(file, file.layout()));
+            files.put(FileIndex.hash(file.path()), entry(file, file.layout()), room);
         }
     }
 

@@ -32,12 +32,16 @@ public final class ParentSearch {
      */
     private static final int MOST_LOOKED_AT = 16;
 
+    private static final int LINES_AHEAD = 256;
+
     private final BackedUpCluster origin;
     private final List<SealedObjects> repositories;
     private final SealedObjects first;
+    private final IndexRoom room;
 
     /** @param repositories those that the new backup goes to; only the first one is read */
-    public ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories) {
+    public ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room) {
+        this.room = room;
         this.origin = origin;
         this.repositories = List.copyOf(repositories);
         this.first = repositories.get(0);
@@ -69,7 +73,7 @@ public final class ParentSearch {
         return new InterruptedBackups(origin.system(), repositories)
                 .packs(found.parent(), now)
                 .filter(packs -> !packs.isEmpty())
-                .flatMap(packs -> found.with(packs, first, origin))
+                .flatMap(packs -> found.with(packs, first, origin, room))
                 .defaultIfEmpty(found)
                 .onErrorResume(ParentSearch::isExpected, unreadable -> Mono.just(found));
     }
@@ -135,7 +139,8 @@ public final class ParentSearch {
 
     private Mono<EarlierPages> read(Header header) {
         return manifest(header.label())
-                .collect(() -> new ParentReading(origin.system()), ParentReading::accept)
+                .publishOn(room.files(), LINES_AHEAD)
+                .collect(() -> new ParentReading(origin.system(), room), ParentReading::accept)
                 .delayUntil(reading -> Flux.fromIterable(repositories)
                         .transform(inTurn(
                                 repository -> requireManifest(repository, header.label())

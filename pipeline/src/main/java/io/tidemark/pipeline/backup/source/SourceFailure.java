@@ -29,11 +29,11 @@ public final class SourceFailure {
         return new IntegrityFailed("reading " + file + " failed: " + e.getMessage(), e);
     }
 
-    /** For errors of the temporary file in which the manifest is sorted. */
+    /** For errors of the temporary files, such as that in which the manifest is sorted. */
     public static TidemarkException ofSpill(IOException e) {
         return new StoreFailed(
-                "the temporary file for sorting the manifest failed: " + e.getMessage(),
-                "set TMPDIR to a directory with room for about 300 bytes a file of the cluster",
+                "a temporary file of the backup failed: " + e.getMessage(),
+                "set TMPDIR to a directory with room for about 1000 bytes a file of the cluster",
                 e);
     }
 }

@@ -39,7 +39,7 @@ public final class DaemonCommand implements Verb {
             FileThreads threads = new FileThreads("daemon");
             Daemon daemon = new Daemon(
                     setup(bench),
-                    new ServedWork(kind(), bench.engine(), bench.events()),
+                    new ServedWork(kind(), bench.engine(), ScheduledBackupCommand.words(bench), bench.events()),
                     threads,
                     threads,
                     bench.clock(),

@@ -37,14 +37,15 @@ final class ServedWork implements DaemonWork {
 
     private record Served(InForce<Service> service, ServedCalls calls) {}
 
-    ServedWork(Kind kind, Engine engine, EventLog events) {
+    /** @param backup the command that takes a scheduled backup */
+    ServedWork(Kind kind, Engine engine, List<String> backup, EventLog events) {
         this.engine = engine;
         this.notes = new FileNotes(events);
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
         this.port = kind == Kind.SERVICE ? new MetricsPort(metrics, events, engine.files()) : null;
-        this.schedules = kind == Kind.SERVICE ? new ScheduledBackups(engine, metrics.counting(notes)) : null;
+        this.schedules = kind == Kind.SERVICE ? new ScheduledBackups(engine, backup, metrics.counting(notes)) : null;
         if (schedules != null) {
             metrics.tell(schedules);
         }
@@ -58,7 +59,7 @@ final class ServedWork implements DaemonWork {
             port.moveTo(configuration.configuration().daemon().metrics());
         }
         if (schedules != null) {
-            schedules.follow(next.site());
+            schedules.follow(next.site(), configuration.file());
         }
         Served now = served;
         if (now == null) {
@@ -88,12 +89,10 @@ final class ServedWork implements DaemonWork {
         if (port != null) {
             port.dispose();
         }
-        if (schedules != null) {
-            schedules.dispose();
-        }
+        Mono<Void> backups = schedules == null ? Mono.empty() : schedules.end();
         Served now = served;
         return now == null
-                ? Mono.empty()
-                : Mono.<Void>fromRunnable(now.service()::dispose).subscribeOn(engine.files());
+                ? backups
+                : backups.and(Mono.fromRunnable(now.service()::dispose).subscribeOn(engine.files()));
     }
 }

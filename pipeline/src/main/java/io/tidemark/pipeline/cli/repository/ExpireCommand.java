@@ -33,7 +33,8 @@ import reactor.core.publisher.Mono;
         description =
                 "Removes the backups and the WAL that no rule of cluster.<name>.retention keeps, and says why each backup"
                         + " stays or goes. What has expired stays whole for the time of grace (retention.grace), and can"
-                        + " be brought back until then. Without a rule nothing is ever deleted. Needs the permission to"
+                        + " be brought back until then. A repository may have rules of its own, repository.<name>.retention."
+                        + " Without a rule nothing is ever deleted. Needs the permission to"
                         + " delete; objects that the store refuses to delete are listed.",
         footer = {
             "tidemark expire --dry-run          says the same, and changes nothing",
@@ -87,7 +88,10 @@ public final class ExpireCommand implements Verb {
                     release == null ? expire.hold(repositories, label) : expire.release(repositories, label),
                     label);
         }
-        if (!expire.isSet()) {
+        List<RepositorySettings> ruled = repositories.stream()
+                .filter(repository -> expire.isSet(repository.name()))
+                .toList();
+        if (ruled.isEmpty()) {
             bench.console()
                     .err()
                     .println("cluster " + bench.cluster().name()
@@ -96,7 +100,12 @@ public final class ExpireCommand implements Verb {
             return Mono.just(ExitCode.DONE);
         }
         Expiry.Mode mode = dryRun ? Expiry.Mode.DRY_RUN : Expiry.Mode.EXPIRE;
-        return expire.run(repositories, mode)
+        repositories.stream()
+                .filter(repository -> !ruled.contains(repository))
+                .forEach(repository -> bench.console()
+                        .remark("no rule applies to repository \"" + repository.name()
+                                + "\", so nothing is deleted there"));
+        return expire.run(ruled, mode)
                 .doOnNext(report -> print(
                         dryRun ? bench.console().out() : bench.console().report(weight(report)),
                         bench,

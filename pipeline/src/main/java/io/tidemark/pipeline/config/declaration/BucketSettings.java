@@ -183,7 +183,7 @@ public final class BucketSettings {
             "8MiB",
             Disclosure.OPEN,
             "Objects up to this size are uploaded in one request, longer ones in parts of this size. After each thousand parts the"
-                    + " size doubles, up to 32 MiB. All parts that are under way use at most 64 MiB of memory.",
+                    + " size doubles, up to 32 MiB. All parts that are under way use at most 64 MiB of memory, and less if limits.memory is small.",
             "8MiB");
 
     public static final List<Setting<?>> ALL = List.of(

@@ -13,8 +13,8 @@ public final class LimitSettings {
             new SettingType.Size("16MiB", "1TiB"),
             "256MiB",
             Disclosure.OPEN,
-            "The most memory that the buffers of a backup or a restore use together. Archiving uses a few MiB, whatever this"
-                    + " setting says.",
+            "The most memory that the buffers of a backup or a restore use together, however many workers and files there are."
+                    + " Each scheduled backup is a process of its own with this limit. The daemon itself archives with at most 96 MiB.",
             "256MiB");
 
     public static final Setting<Integer> WORKERS = new Setting<>(

@@ -61,7 +61,31 @@ public final class RetentionSettings {
 
     static final List<Setting<?>> ALL = List.of(LAST, DAILY, WEEKLY, MONTHLY, YEARLY, WITHIN, WINDOW, GRACE);
 
+    /** The same rules for one repository, {@code repository.<name>.retention}. */
+    static final List<Setting<?>> OF_REPOSITORIES = List.of(
+            ofRepository(LAST),
+            ofRepository(DAILY),
+            ofRepository(WEEKLY),
+            ofRepository(MONTHLY),
+            ofRepository(YEARLY),
+            ofRepository(WITHIN),
+            ofRepository(WINDOW));
+
     private RetentionSettings() {}
+
+    /** Returns the setting of a repository that replaces a rule of a cluster. */
+    public static <T> Setting<T> ofRepository(Setting<T> rule) {
+        String name = rule.pattern().substring("cluster.*.".length());
+        return new Setting<>(
+                "repository.*." + name,
+                rule.type(),
+                null,
+                Disclosure.OPEN,
+                "As cluster.<name>." + name
+                        + ", for all clusters in this repository. If a repository has any rule of its"
+                        + " own, no rule of a cluster applies to it.",
+                rule.example());
+    }
 
     private static Setting<Integer> count(String name, String documentation, String example) {
         return new Setting<>(

@@ -343,6 +343,7 @@ public final class Settings {
             } else if (setting.pattern().equals(PROVIDER_FILE.pattern())) {
                 all.addAll(KeyServerSettings.ALL);
             } else if (setting.pattern().equals(REQUIRED.pattern())) {
+                all.addAll(RetentionSettings.OF_REPOSITORIES);
                 all.addAll(BucketSettings.ALL);
             }
         }

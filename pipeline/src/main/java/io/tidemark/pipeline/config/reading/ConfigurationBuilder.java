@@ -81,7 +81,7 @@ final class ConfigurationBuilder {
     }
 
     /** @param remarks warnings to include in the result */
-    EffectiveConfiguration build(List<String> remarks) {
+    EffectiveConfiguration build(List<String> remarks, EffectiveConfiguration.Text file) {
         values.values().forEach(this::check);
         SortedMap<String, ClusterSettings> clusterSettings = new TreeMap<>();
         for (String name : clusters) {
@@ -124,7 +124,7 @@ final class ConfigurationBuilder {
                         required(DaemonSettings.START),
                         required(DaemonSettings.IDLE),
                         required(DaemonSettings.METRICS)));
-        return new EffectiveConfiguration(configuration, lines, remarks);
+        return new EffectiveConfiguration(configuration, lines, remarks, file);
     }
 
     /**
@@ -296,13 +296,14 @@ final class ConfigurationBuilder {
     private Optional<RepositorySettings> repository(String name) {
         Optional<Path> directory = value(Settings.DIRECTORY, name);
         Requirement requirement = required(Settings.REQUIRED, name);
+        RetentionRules retention = retentionOfRepository(name);
         String group = "repository." + name;
         if (values.keySet().stream().noneMatch(key -> key.startsWith(group + ".s3"))) {
             if (directory.isEmpty()) {
                 missing(Settings.DIRECTORY.key(name), group);
             }
             return directory.map(
-                    path -> new RepositorySettings(name, new RepositoryPlace.Directory(path), requirement));
+                    path -> new RepositorySettings(name, new RepositoryPlace.Directory(path), requirement, retention));
         }
         if (directory.isPresent()) {
             faults.add(originOf(group), group + ": expected either directory or s3");
@@ -310,7 +311,19 @@ final class ConfigurationBuilder {
         }
         return new BucketValues(this, faults)
                 .bucket(name)
-                .map(place -> new RepositorySettings(name, place, requirement));
+                .map(place -> new RepositorySettings(name, place, requirement, retention));
+    }
+
+    private RetentionRules retentionOfRepository(String name) {
+        return new RetentionRules(
+                orNull(RetentionSettings.ofRepository(RetentionSettings.LAST), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.DAILY), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.WEEKLY), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.MONTHLY), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.YEARLY), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.WITHIN), name),
+                orNull(RetentionSettings.ofRepository(RetentionSettings.WINDOW), name),
+                RetentionRules.NONE.grace());
     }
 
     void missing(String key, String group) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config.reading;
 
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.StrayCharacter;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
@@ -127,7 +128,7 @@ public final class ConfigurationDraft {
     public List<String> faults() {
         Faults faults = new Faults();
         List<Given> given = YamlSettings.read(yaml(), "draft", faults);
-        new ConfigurationBuilder(given, faults).build(List.of());
+        new ConfigurationBuilder(given, faults).build(List.of(), new EffectiveConfiguration.Text("draft", yaml()));
         if (faults.isEmpty()) {
             return List.of();
         }

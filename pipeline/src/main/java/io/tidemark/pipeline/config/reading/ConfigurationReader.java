@@ -53,11 +53,23 @@ public final class ConfigurationReader {
      */
     public static EffectiveConfiguration read(
             @Nullable String config, List<String> set, Map<String, String> environment, Path workingDirectory) {
+        return readAgain(readFile(config, environment, workingDirectory), set, environment, workingDirectory);
+    }
+
+    /** Does the same with a file that has been read before, perhaps by another process. */
+    public static EffectiveConfiguration readAgain(
+            EffectiveConfiguration.Text file,
+            List<String> set,
+            Map<String, String> environment,
+            Path workingDirectory) {
         ConfigurationReader reader = new ConfigurationReader(workingDirectory);
-        reader.readFile(config, environment);
+        if (!file.content().isEmpty()) {
+            reader.given.addAll(YamlSettings.read(file.content(), file.name(), reader.faults));
+        }
         reader.readEnvironment(environment);
         reader.readOptions(set);
-        EffectiveConfiguration effective = new ConfigurationBuilder(reader.given, reader.faults).build(reader.remarks);
+        EffectiveConfiguration effective =
+                new ConfigurationBuilder(reader.given, reader.faults).build(reader.remarks, file);
         if (!reader.faults.isEmpty()) {
             throw reader.faults.exception();
         }
@@ -74,7 +86,8 @@ public final class ConfigurationReader {
         return config != null ? config : environment.getOrDefault("TIDEMARK_CONFIG", "");
     }
 
-    private void readFile(@Nullable String config, Map<String, String> environment) {
+    private static EffectiveConfiguration.Text readFile(
+            @Nullable String config, Map<String, String> environment, Path workingDirectory) {
         String named = named(config, environment);
         try {
             Path file = file(config, environment, workingDirectory);
@@ -84,7 +97,7 @@ public final class ConfigurationReader {
             }
             String text = decode(file, Files.readAllBytes(file));
             boolean marked = text.startsWith("\ufeff");
-            given.addAll(YamlSettings.read(marked ? text.substring(1) : text, file.toString(), faults));
+            return new EffectiveConfiguration.Text(file.toString(), marked ? text.substring(1) : text);
         } catch (NoSuchFileException e) {
             if (!named.isEmpty()) {
                 throw new UsageError(
@@ -92,6 +105,7 @@ public final class ConfigurationReader {
                         "named by " + (config != null ? "--config" : "TIDEMARK_CONFIG"),
                         e);
             }
+            return new EffectiveConfiguration.Text("", "");
         } catch (InvalidPathException e) {
             throw new UsageError("the configuration file's name is not a valid path: " + e.getReason(), e);
         } catch (IOException e) {

@@ -22,9 +22,6 @@ import reactor.core.publisher.Mono;
 
 /** All servers that archive through this daemon, under one configuration. */
 public final class ArchiveLines implements Disposable {
-    /** The memory that one file needs on its way: a frame before and after compression, and the buffers between the stages. */
-    private static final long BYTES_A_FILE = 8L << 20;
-
     /**
      * How many more files than workers are under way at a time. While some files wait for a disk or a store, the workers can go
      * on with the others.
@@ -106,7 +103,8 @@ public final class ArchiveLines implements Disposable {
     private BiFunction<Path, Mono<Void>, Mono<Void>> pushing(Request request) {
         Origin origin = Origin.find(request.dataDirectory(), request.dataDirectory());
         WalArchiver archiver = new WalOperations(site, request.cluster()).archiver(origin, Reach.REQUIRED);
-        return (file, turn) -> memory.with(BYTES_A_FILE, () -> archiver.push(file, turn))
+        long bytes = FileMemory.of(site.configuration(), memory.total());
+        return (file, turn) -> memory.with(bytes, () -> archiver.push(file, turn))
                 .doOnSuccess(stored -> WalFileName.parse(String.valueOf(file.getFileName()))
                         .ifPresent(name -> archived.tell(request.cluster(), origin.system(), name)));
     }

@@ -3,14 +3,23 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.MalformedKey;
+import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.sinks.StoreException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The names for kinds of failures, as they appear in the label {@code kind}. */
-final class FailureWord {
+public final class FailureWord {
     static final String DEADLINE = word(FailureKind.DEADLINE);
 
     /** An optional repository was not used for a while, because it had failed. */
@@ -20,7 +29,7 @@ final class FailureWord {
 
     private FailureWord() {}
 
-    static String of(@Nullable Throwable failure) {
+    public static String of(@Nullable Throwable failure) {
         if (failure instanceof TidemarkException ours) {
             return word(ours.kind());
         }
@@ -31,6 +40,30 @@ final class FailureWord {
             return word(FailureKind.KEYS);
         }
         return failure instanceof CryptoException ? word(FailureKind.INTEGRITY) : BUG;
+    }
+
+    /** Returns a failure of the kind that a word names, for one that has happened in another process. */
+    public static RuntimeException failure(String word, String message) {
+        for (FailureKind kind : FailureKind.values()) {
+            if (word(kind).equals(word)) {
+                return failure(kind, message);
+            }
+        }
+        return new IllegalStateException(message);
+    }
+
+    private static TidemarkException failure(FailureKind kind, String message) {
+        return switch (kind) {
+            case USAGE -> new UsageError(message);
+            case NOT_IN_THIS_VERSION -> new NotInThisVersion(message);
+            case INTEGRITY -> new IntegrityFailed(message);
+            case KEYS -> new KeysFailed(message);
+            case STORE -> new StoreFailed(message);
+            case POSTGRES -> new PostgresFailed(message);
+            case REFUSED -> new RefusedForSafety(message);
+            case BUSY -> new Busy(message);
+            case DEADLINE -> new DeadlinePassed(message);
+        };
     }
 
     private static String word(FailureKind kind) {

@@ -9,7 +9,6 @@ import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.Busy;
-import io.tidemark.pipeline.failure.TidemarkException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,7 +113,7 @@ final class ClusterSchedule {
         } else if (outcome instanceof Taken backup) {
             count(backup);
             keep(due);
-            TidemarkException fault = backup.fault();
+            Throwable fault = backup.fault();
             events.report(
                     fault == null
                             ? Event.of(ScheduleEvent.TAKEN).with("label", backup.label())

@@ -2,25 +2,29 @@ package io.tidemark.pipeline.daemon.schedule;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 
 /** Takes the scheduled backups of all clusters of a service. */
-public final class ScheduledBackups implements HostMetrics.Schedules, Disposable {
+public final class ScheduledBackups implements HostMetrics.Schedules {
     private static final Duration TICK = Duration.ofSeconds(10);
 
     /** How long the service on a primary waits, so that one on a standby can start first. */
@@ -29,10 +33,17 @@ public final class ScheduledBackups implements HostMetrics.Schedules, Disposable
     private final Engine engine;
     private final EventLog events;
     private final Map<String, ClusterSchedule> schedules = new ConcurrentHashMap<>();
+    private final JobProcesses jobs;
     private final Disposable looking;
 
-    /** Checks the schedules regularly, until it is disposed of. */
-    public ScheduledBackups(Engine engine, EventLog events) {
+    /**
+     * Checks the schedules regularly, until {@link #end}.
+     *
+     * @param command starts a {@link ScheduledJob} with the options of this service
+     */
+    public ScheduledBackups(Engine engine, List<String> command, EventLog events) {
+        // Waiting for a child must not take a thread from archiving.
+        this.jobs = new JobProcesses(command, new FileThreads("backups"));
         this.engine = engine;
         this.events = events;
         this.looking = engine.files()
@@ -40,7 +51,7 @@ public final class ScheduledBackups implements HostMetrics.Schedules, Disposable
     }
 
     /** Changes to another configuration. Blocks to resolve the paths of data directories. */
-    public void follow(Site site) {
+    public void follow(Site site, EffectiveConfiguration.Text file) {
         Configuration configuration = site.configuration();
         schedules.entrySet().removeIf(entry -> {
             ClusterSettings cluster = configuration.clusters().get(entry.getKey());
@@ -52,13 +63,13 @@ public final class ScheduledBackups implements HostMetrics.Schedules, Disposable
         });
         configuration.clusters().values().stream()
                 .filter(cluster -> cluster.schedule().isSet())
-                .forEach(cluster -> follow(site, cluster));
+                .forEach(cluster -> follow(site, cluster, file));
     }
 
-    private void follow(Site site, ClusterSettings cluster) {
+    private void follow(Site site, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         EventLog log = events.ofCluster(cluster.name());
         Timetable timetable = new Timetable(cluster.schedule(), cluster.zone());
-        SlotWork work = new SlotBackup(engine, site.configuration(), cluster, log);
+        SlotWork work = due -> jobs.run(cluster.name(), new JobMessages.Request(file, due), log);
         Path data = cluster.dataDirectory();
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
@@ -97,10 +108,10 @@ public final class ScheduledBackups implements HostMetrics.Schedules, Disposable
         return schedule == null ? null : schedule.standing();
     }
 
-    /** Also cancels running backups. */
-    @Override
-    public void dispose() {
+    /** Starts no more backups, and cancels the running ones. The result completes when their processes are gone. */
+    public Mono<Void> end() {
         looking.dispose();
         schedules.values().forEach(ClusterSchedule::stop);
+        return jobs.end();
     }
 }

@@ -10,11 +10,7 @@ import io.tidemark.pipeline.catalog.holdings.WholeBackups;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
-import io.tidemark.pipeline.engine.ConfiguredSite;
-import io.tidemark.pipeline.engine.Engine;
-import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Wish;
@@ -29,49 +25,29 @@ import java.time.Duration;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
-/**
- * Takes one scheduled backup, in the same way as {@code tidemark backup}. It uses threads and memory of its own, so that
- * archiving is not slowed down.
- */
+/** Takes one scheduled backup, in the same way as {@code tidemark backup}. Runs in the process of a {@link ScheduledJob}. */
 final class SlotBackup implements SlotWork {
     /** The clocks of a cluster's nodes may differ by this much. */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
-    private final Engine service;
-    private final Configuration configuration;
+    private final Site site;
     private final ClusterSettings cluster;
     private final EventLog events;
 
-    SlotBackup(Engine service, Configuration configuration, ClusterSettings cluster, EventLog events) {
-        this.service = service;
-        this.configuration = configuration;
+    SlotBackup(Site site, ClusterSettings cluster) {
+        this.site = site;
         this.cluster = cluster;
-        this.events = events;
+        this.events = site.events();
     }
-
-    private record Workshop(Engine engine, ConfiguredSite site) {}
 
     @Override
     public Mono<Outcome> run(List<Slot> due) {
         return Mono.usingWhen(
-                Mono.fromSupplier(this::open),
-                workshop -> Mono.usingWhen(
-                        new OpenedRepositories(workshop.site(), cluster, this::leftOut).open(),
-                        opened -> missing(opened.get(0), due)
-                                .flatMap(slot -> taken(workshop.site(), opened, slot))
-                                .defaultIfEmpty(new Kept()),
-                        OpenedRepositories::close),
-                this::close);
-    }
-
-    private Workshop open() {
-        Engine engine = service.another();
-        return new Workshop(engine, engine.site(() -> configuration, () -> events, Occasion.COMMAND));
-    }
-
-    private Mono<Void> close(Workshop workshop) {
-        return Mono.<Void>fromRunnable(() -> workshop.engine().settle(workshop.site()))
-                .subscribeOn(service.files());
+                new OpenedRepositories(site, cluster, this::leftOut).open(),
+                opened -> missing(opened.get(0), due)
+                        .flatMap(slot -> taken(opened, slot))
+                        .defaultIfEmpty(new Kept()),
+                OpenedRepositories::close);
     }
 
     private void leftOut(String repository, Throwable why) {
@@ -96,17 +72,17 @@ final class SlotBackup implements SlotWork {
                 && (slot.kind() != BackupKind.FULL || header.backup() == BackupKind.FULL);
     }
 
-    private Mono<Outcome> taken(Site site, List<Repository> opened, Slot slot) {
-        return Mono.fromCallable(() -> ownNode(site))
+    private Mono<Outcome> taken(List<Repository> opened, Slot slot) {
+        return Mono.fromCallable(this::ownNode)
                 .subscribeOn(site.files())
                 .flatMap(own -> elsewhere(opened.get(0), slot, own))
-                .switchIfEmpty(Mono.defer(() -> backup(site, opened, slot)));
+                .switchIfEmpty(Mono.defer(() -> backup(opened, slot)));
     }
 
     /**
      * Returns the name of this node. Empty if the server is on another host, because its name is known only after a connection.
      */
-    private String ownNode(Site site) {
+    private String ownNode() {
         Path data = cluster.dataDirectory();
         String named = cluster.node();
         return named != null ? named : data == null ? "" : site.node(cluster, data);
@@ -120,7 +96,7 @@ final class SlotBackup implements SlotWork {
         return Systems.of(repository.store())
                 .transform(inTurn(
                         system -> RunningBackups.of(
-                                repository.objects(), system, service.clock().instant()),
+                                repository.objects(), system, site.clock().instant()),
                         1))
                 .filter(intent -> slot.name().equals(intent.slot()))
                 .map(intent -> intent.node().toString())
@@ -129,7 +105,7 @@ final class SlotBackup implements SlotWork {
                 .map(Elsewhere::new);
     }
 
-    private Mono<Outcome> backup(Site site, List<Repository> opened, Slot slot) {
+    private Mono<Outcome> backup(List<Repository> opened, Slot slot) {
         return Mono.defer(() -> {
             events.report(Event.of(ScheduleEvent.BEGUN)
                     .with("cluster", cluster.name())
@@ -137,7 +113,7 @@ final class SlotBackup implements SlotWork {
                     .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
             Wish wish = new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED);
             return new BackupOperation(site, cluster, opened, TemporaryDirectory.writable(), wish)
-                    .run(BackupOperation.request(configuration.backup(), null), Progress.silent())
+                    .run(BackupOperation.request(site.configuration().backup(), null), Progress.silent())
                     .doOnNext(finished -> finished.expiry().forEach(this::tellFailure))
                     .map(SlotBackup::outcome);
         });

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.daemon.schedule;
 
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
-import io.tidemark.pipeline.failure.TidemarkException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -33,5 +32,5 @@ interface SlotWork {
      *
      * @param fault what is wrong with it although it is stored; null if it is good
      */
-    record Taken(String label, @Nullable TidemarkException fault) implements Outcome {}
+    record Taken(String label, @Nullable Throwable fault) implements Outcome {}
 }

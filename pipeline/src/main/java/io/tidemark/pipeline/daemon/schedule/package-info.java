@@ -3,6 +3,7 @@
  * Start with {@link io.tidemark.pipeline.daemon.schedule.ScheduledBackups}; {@link io.tidemark.pipeline.daemon.schedule.Timetable} computes
  * the times.
  * Flow: the clock -> the last time that was due -> the repository, which shows whether its backup exists -> a backup -> expiry.
+ * All steps after the second run in a child process: {@link io.tidemark.pipeline.daemon.schedule.ScheduledJob}.
  * Never stores its state on disk, because the repository shows what is missing. Never takes threads or memory from archiving.
  * Source: docs/schedules.md.
  */

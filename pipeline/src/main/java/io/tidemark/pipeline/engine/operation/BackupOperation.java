@@ -23,6 +23,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -255,9 +256,7 @@ public final class BackupOperation {
     private BackupSettings settings() {
         Configuration configuration = site.configuration();
         return BackupSettings.within(
-                Math.min(
-                        configuration.limits().memoryBytes(),
-                        Runtime.getRuntime().maxMemory()),
+                MemoryBudget.bytesWithin(configuration.limits()),
                 configuration.limits().workers(),
                 configuration.compression().level(),
                 spill,
@@ -288,9 +287,10 @@ public final class BackupOperation {
         ExpireOperation expire = new ExpireOperation(site, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
-        return !expire.isSet() || !sound
+        return !sound
                 ? Mono.just(List.of())
                 : Flux.fromIterable(opened)
+                        .filter(repository -> expire.isSet(repository.name()))
                         .transform(inTurn(
                                 repository -> expire.run(repository, Expiry.Mode.EXPIRE)
                                         .map(report -> new Expired(repository.name(), report, null))

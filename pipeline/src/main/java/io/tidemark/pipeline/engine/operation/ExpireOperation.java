@@ -35,9 +35,14 @@ public final class ExpireOperation {
         this.cluster = cluster;
     }
 
-    /** Returns whether the cluster has a policy. Without one, nothing is ever deleted. */
-    public boolean isSet() {
-        return RetentionPolicy.of(cluster).isSet();
+    /** Returns whether the cluster has a policy in a repository. Without one, nothing is ever deleted there. */
+    public boolean isSet(String repository) {
+        return policy(repository).isSet();
+    }
+
+    private RetentionPolicy policy(String repository) {
+        return RetentionPolicy.of(
+                cluster, site.configuration().repositories(List.of(repository)).get(0));
     }
 
     /**
@@ -50,7 +55,7 @@ public final class ExpireOperation {
 
     /** Applies the policy to a repository that is open. */
     public Mono<ExpiryReport> run(Repository repository, Expiry.Mode mode) {
-        return new Expiry(RetentionPolicy.of(cluster), compress(), tool(), site.clock(), mode).run(repository);
+        return new Expiry(policy(repository.name()), compress(), tool(), site.clock(), mode).run(repository);
     }
 
     /**

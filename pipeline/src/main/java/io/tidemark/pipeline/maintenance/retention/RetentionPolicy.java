@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Branch;
 import java.time.Duration;
@@ -37,8 +38,9 @@ public final class RetentionPolicy {
         this.zone = zone;
     }
 
-    public static RetentionPolicy of(ClusterSettings cluster) {
-        return new RetentionPolicy(cluster.retention(), cluster.zone());
+    /** Returns the policy of a cluster in one repository. */
+    public static RetentionPolicy of(ClusterSettings cluster, RepositorySettings repository) {
+        return new RetentionPolicy(cluster.retention().replacedBy(repository.retention()), cluster.zone());
     }
 
     /** Returns whether anything may be removed at all. */

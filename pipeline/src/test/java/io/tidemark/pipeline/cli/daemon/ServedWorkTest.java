@@ -103,8 +103,8 @@ final class ServedWorkTest {
     }
 
     private ServedWork work(Kind kind) {
-        ServedWork work =
-                new ServedWork(kind, engine, event -> events.add(event.kind().code()));
+        ServedWork work = new ServedWork(
+                kind, engine, List.of(), event -> events.add(event.kind().code()));
         work.configure(ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory));
         return work;
     }

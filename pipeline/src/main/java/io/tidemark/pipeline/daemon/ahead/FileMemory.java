@@ -1,0 +1,39 @@
+package io.tidemark.pipeline.daemon.ahead;
+
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.MemoryBudget;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.s3.PartMemory;
+
+/** Computes how much of the daemon's memory budget one file takes while it is archived. */
+final class FileMemory {
+    /** For each repository: a frame before and after compression, and the buffers between the stages. */
+    private static final long STAGES = 8L << 20;
+
+    private FileMemory() {}
+
+    /**
+     * A file that waits for the files in front of it keeps its last part of each upload. So there must never be more files under
+     * way than a bucket has parts: the first file would get none, and all would wait for each other.
+     */
+    static long of(Configuration configuration, long budget) {
+        long bytes = 0;
+        long forItsTurn = 0;
+        for (RepositorySettings repository : configuration.repositories().values()) {
+            if (!repository.required()) {
+                continue;
+            }
+            bytes += STAGES + Compress.extraBytes(configuration.compression().level());
+            if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
+                long share = PartMemory.share(
+                        MemoryBudget.PARTS_OF_WAL, configuration.buckets().size());
+                long parts = Math.max(1, share / bucket.s3().partBytes());
+                bytes += bucket.s3().partBytes();
+                forItsTurn = Math.max(forItsTurn, budget / (parts + 1) + 1);
+            }
+        }
+        return Math.max(STAGES, Math.max(bytes, forItsTurn));
+    }
+}

@@ -1,0 +1,80 @@
+package io.tidemark.pipeline.daemon.schedule;
+
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.daemon.schedule.JobMessages.Request;
+import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.FileThreads;
+import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.event.EventLog;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** The child process of a scheduled backup. {@link JobProcesses} starts it, and says how the two work together. */
+public final class ScheduledJob {
+    /** How long the process may clean up if the service is gone, and so cannot kill it. */
+    private static final Duration TO_END = Duration.ofSeconds(10);
+
+    /** The exit code for "interrupted". Nobody reads it. */
+    private static final int INTERRUPTED = 10;
+
+    private final Engine engine;
+    private final BufferedReader orders;
+    private final PrintStream answers;
+
+    /** @param orders from the service; the whole process ends when they end */
+    public ScheduledJob(Engine engine, InputStream orders, PrintStream answers) {
+        this.engine = engine;
+        this.orders = new BufferedReader(new InputStreamReader(orders, StandardCharsets.UTF_8));
+        this.answers = answers;
+    }
+
+    /**
+     * Takes the backup that is missing, and tells the service the result. Fails only if there is no request.
+     *
+     * @param reading makes the configuration from the service's file
+     */
+    public Mono<Void> run(@Nullable String cluster, Function<EffectiveConfiguration.Text, Configuration> reading) {
+        return Mono.fromCallable(() -> JobMessages.request(orders.readLine()))
+                .subscribeOn(engine.files())
+                .flatMap(request -> Mono.defer(() -> backup(cluster, reading.apply(request.file()), request))
+                        .map(JobMessages::line)
+                        .onErrorResume(failure -> Mono.just(JobMessages.line(failure))))
+                .publishOn(engine.files())
+                .doOnNext(answers::println)
+                .then();
+    }
+
+    private Mono<SlotWork.Outcome> backup(@Nullable String cluster, Configuration configuration, Request request) {
+        Thread watch = new Thread(this::endWithTheService, "service");
+        watch.setDaemon(true);
+        watch.start();
+        EventLog events = event -> answers.println(JobMessages.line(event));
+        Site site = engine.site(() -> configuration, () -> events, Occasion.COMMAND);
+        return new SlotBackup(site, configuration.cluster(cluster)).run(request.due());
+    }
+
+    /** Ends the process as SIGTERM does: the backup is cancelled, and the repositories hear that it does not run any more. */
+    private void endWithTheService() {
+        try {
+            orders.transferTo(Writer.nullWriter());
+        } catch (IOException alsoAnEnd) {
+            answers.flush();
+        }
+        // The engine's own timer ends while the process cleans up.
+        new FileThreads("end")
+                .schedule(() -> Runtime.getRuntime().halt(INTERRUPTED), TO_END.toMillis(), TimeUnit.MILLISECONDS);
+        Runtime.getRuntime().exit(INTERRUPTED);
+    }
+}
