@@ -8,19 +8,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Translates {@code barman.conf} and the file or section of each server. Source: Barman 3.20, Configuration Reference. */
 final class BarmanTranslation {
-    private static final Pattern REDUNDANCY = Pattern.compile("(?i)REDUNDANCY\\s+([0-9]+)");
+    private static final Pattern REDUNDANCY = Pattern.compile("(?i)REDUNDANCY\\s+([0-9]{1,5})");
     private static final Pattern WINDOW =
             Pattern.compile("(?i)RECOVERY\\s+WINDOW\\s+OF\\s+([0-9]{1,5})\\s+(DAY|WEEK|MONTH)S?");
     private static final Pattern AGE = Pattern.compile("(?i)([0-9]{1,5})\\s+(HOUR|DAY|WEEK|MONTH)S?");
     private static final Pattern INSERTED = Pattern.compile("%\\(([a-z_]+)\\)s");
     private static final String GLOBAL = "barman";
+
+    /** Python's reader adds this section to every other one, so it wins over {@link #GLOBAL} too. */
+    private static final String DEFAULTS = "DEFAULT";
+
+    private static final String REPOSITORY = "local";
     private static final Pattern HERE = Pattern.compile("/.*|localhost|127\\.0\\.0\\.1|::1|");
 
     private final TranslationTarget target;
@@ -28,8 +35,8 @@ final class BarmanTranslation {
     /** Whether at least one server runs on another host than Barman. */
     private boolean isElsewhere;
 
-    /** The directory of one server, used if there is no common one. */
-    private @Nullable ToolSetting directory;
+    /** The settings of each server that are not translated yet, with those that it inherits. */
+    private final List<SettingList> servers = new ArrayList<>();
 
     private BarmanTranslation(TranslationTarget target) {
         this.target = target;
@@ -43,25 +50,57 @@ final class BarmanTranslation {
                     .computeIfAbsent(one.section(), none -> new ArrayList<>())
                     .add(one.named(one.name().toLowerCase(Locale.ROOT)));
         }
-        List<ToolSetting> global = translation.sections.getOrDefault(GLOBAL, List.of());
-        translation.sections.remove(GLOBAL);
-        target.chosen(translation.sections).forEach((name, section) -> translation.server(name, section, global));
-        translation.common(global);
+        List<ToolSetting> defaults = Objects.requireNonNullElse(translation.sections.remove(DEFAULTS), List.of());
+        List<ToolSetting> global = Objects.requireNonNullElse(translation.sections.remove(GLOBAL), List.of());
+        target.chosen(translation.sections)
+                .forEach((name, own) -> translation.server(
+                        name,
+                        Stream.of(global, defaults, own).flatMap(List::stream).toList()));
+        if (translation.servers.isEmpty()) {
+            translation.servers.add(new SettingList(global));
+        }
+        translation.common();
     }
 
-    /** Translates the settings for all servers, after those of each server. */
-    private void common(List<ToolSetting> global) {
-        SettingList settings = new SettingList(global);
-        settings.take("barman_home").or(() -> Optional.ofNullable(directory)).ifPresent(this::home);
-        process(settings);
-        for (String ofServers : List.of("retention_policy", "last_backup_maximum_age")) {
-            settings.take(ofServers);
+    /** Translates settings that Barman has for each server, and Tidemark has once for all. */
+    private void common() {
+        directory();
+        target.setForAll(
+                "backup.checkpoint",
+                each(settings -> settings.take("immediate_checkpoint")
+                        .filter(ToolSetting::isYes)
+                        .map(one -> one.with("fast"))));
+        target.setForAll(
+                "backup.max-rate",
+                each(settings -> settings.take("bandwidth_limit")
+                        .filter(one -> !one.value().equals("0"))
+                        .map(one -> one.with(one.value() + "KiB"))));
+        servers.forEach(settings -> settings.rest().forEach(one -> BarmanAdvice.leftOver(one, target)));
+    }
+
+    private List<Optional<ToolSetting>> each(Function<SettingList, Optional<ToolSetting>> value) {
+        return servers.stream().map(value).toList();
+    }
+
+    /** A server's own directory wins over barman_home. That can be followed only if there is no other server. */
+    private void directory() {
+        Optional<ToolSetting> home =
+                each(settings -> settings.take("barman_home")).get(0);
+        List<ToolSetting> own = each(settings -> settings.take("backup_directory")).stream()
+                .flatMap(Optional::stream)
+                .toList();
+        Optional<ToolSetting> first = own.stream().findFirst();
+        (servers.size() == 1 ? first.or(() -> home) : home.or(() -> first)).ifPresent(this::home);
+        if (servers.size() > 1) {
+            own.forEach(one -> target.remark(
+                    one,
+                    "is a directory for one server, but all clusters share repository.local.directory: for a directory of"
+                            + " its own, import that server alone, with --cluster"));
         }
-        settings.rest().forEach(one -> BarmanAdvice.leftOver(one, target));
     }
 
     private void home(ToolSetting home) {
-        target.directory("local", home);
+        target.directory(REPOSITORY, home);
         if (!isElsewhere) {
             return;
         }
@@ -71,22 +110,13 @@ final class BarmanTranslation {
                         + " repository.local.directory, or use a bucket");
     }
 
-    /** Translates settings that Barman has for each server, and Tidemark has once for all. */
-    private void process(SettingList settings) {
-        settings.take("immediate_checkpoint")
-                .filter(ToolSetting::isYes)
-                .ifPresent(one -> target.set("backup.checkpoint", one, "fast"));
-        settings.take("bandwidth_limit")
-                .filter(one -> !one.value().equals("0"))
-                .ifPresent(one -> target.set("backup.max-rate", one, one.value() + "KiB"));
-    }
-
-    private void server(String section, List<ToolSetting> own, List<ToolSetting> global) {
+    /** @param written the weakest first */
+    private void server(String section, List<ToolSetting> written) {
         Map<String, String> known = new HashMap<>();
-        global.forEach(one -> known.put(one.name(), one.value()));
-        own.forEach(one -> known.put(one.name(), one.value()));
-        SettingList settings = new SettingList(
-                own.stream().map(one -> one.with(inserted(one.value(), known))).toList());
+        written.forEach(one -> known.put(one.name(), one.value()));
+        SettingList settings = new SettingList(written.stream()
+                .map(one -> one.with(inserted(one.value(), known)))
+                .toList());
         Optional<ToolSetting> model = settings.take("model").filter(ToolSetting::isYes);
         Optional<ToolSetting> inactive = settings.take("active").filter(one -> !one.isYes());
         if (model.isPresent() || inactive.isPresent()) {
@@ -99,16 +129,10 @@ final class BarmanTranslation {
         Optional<ToolSetting> connection = settings.take("conninfo");
         Optional<ToolSetting> streaming = settings.take("streaming_conninfo");
         connection.or(() -> streaming).ifPresent(text -> connection(cluster, text));
-        SettingList shared = new SettingList(global);
-        settings.take("retention_policy")
-                .or(() -> shared.take("retention_policy"))
-                .ifPresent(policy -> retention(cluster, policy));
+        target.history().add(cluster, REPOSITORY, retention(settings));
         settings.take("last_backup_maximum_age")
-                .or(() -> shared.take("last_backup_maximum_age"))
                 .ifPresent(age -> target.set("cluster." + cluster + ".backup.max-age", age, time(AGE, age.value())));
-        directory = settings.take("backup_directory").orElse(directory);
-        process(settings);
-        settings.rest().forEach(one -> BarmanAdvice.leftOver(one, target));
+        servers.add(settings);
     }
 
     /** Replaces references such as {@code %(barman_home)s}, as Python does, but only one level deep. */
@@ -145,14 +169,38 @@ final class BarmanTranslation {
         MigratedConnection.set(cluster, words, target);
     }
 
-    private void retention(String cluster, ToolSetting policy) {
-        String rules = "cluster." + cluster + ".retention.";
-        Matcher count = REDUNDANCY.matcher(policy.value());
-        if (count.matches()) {
-            target.set(rules + "keep-last", policy, count.group(1));
-        } else {
-            target.set(rules + "window", policy, time(WINDOW, policy.value()));
+    /** Barman keeps minimum_redundancy backups, even if its policy calls them obsolete. */
+    private KeptHistory.Rule retention(SettingList settings) {
+        Optional<ToolSetting> least = settings.take("minimum_redundancy");
+        ToolSetting policy = settings.take("retention_policy").orElse(null);
+        if (policy == null) {
+            least.ifPresent(target::unneeded);
+            return KeptHistory.Rule.EVERYTHING;
         }
+        Matcher count = REDUNDANCY.matcher(policy.value());
+        Matcher window = WINDOW.matcher(policy.value());
+        Optional<ToolSetting> wrong = least.filter(one -> !one.value().matches("[0-9]{1,5}"));
+        if (wrong.isPresent() || !count.matches() && !window.matches()) {
+            target.remark(
+                    wrong.orElse(policy),
+                    "is not understood, so nothing of this server is deleted until you set cluster.<name>.retention");
+            return KeptHistory.Rule.EVERYTHING;
+        }
+        KeptHistory.Rule rule = count.matches() ? last(policy.with(count.group(1))) : window(policy);
+        return least.filter(one -> Integer.parseInt(one.value()) > 0)
+                .map(one -> rule.or(last(one)))
+                .orElse(rule);
+    }
+
+    private static KeptHistory.Rule last(ToolSetting count) {
+        return new KeptHistory.Rule(
+                null, new KeptHistory.Amount(Integer.parseInt(count.value()), count.value(), count));
+    }
+
+    private static KeptHistory.Rule window(ToolSetting policy) {
+        String time = time(WINDOW, policy.value());
+        long days = Long.parseLong(time.substring(0, time.length() - 1)) * (time.endsWith("w") ? 7 : 1);
+        return new KeptHistory.Rule(new KeptHistory.Amount(days, time, policy), null);
     }
 
     /**

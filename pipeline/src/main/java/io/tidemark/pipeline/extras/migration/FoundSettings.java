@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ final class FoundSettings {
     private static final Pattern OF_WAL_G = Pattern.compile("(WALG|WALE|AWS|S3|PG)_?[A-Z0-9_]+");
     private static final Pattern OF_PGBACKREST = Pattern.compile(
             "((pg|db|repo|backup|retention)[0-9]*|archive|log|process|compress|spool|start|stop)-[a-z0-9-]+");
+    private static final Pattern FILE_OF_WAL_G = Pattern.compile(".*(\\.json|wal-?g[^/]*\\.ya?ml)");
     private static final String PGBACKREST = "PGBACKREST_";
 
     /** A configuration of PostgreSQL contains at least one of these. */
@@ -50,6 +52,7 @@ final class FoundSettings {
 
     private final Map<Tool, List<ToolSetting>> settings = new EnumMap<>(Tool.class);
     private final Set<Path> known = new HashSet<>();
+    private final Set<SettingPlace> inCommands = new HashSet<>();
 
     private FoundSettings() {}
 
@@ -72,9 +75,23 @@ final class FoundSettings {
         return found;
     }
 
-    /** Returns the settings in the order in which they were read; those from the environment come last. */
+    /**
+     * Returns the settings with the weakest first: those of WAL-G's own file, of other files, of the environment, and of
+     * archive_command.
+     */
     List<ToolSetting> of(Tool tool) {
-        return settings.getOrDefault(tool, List.of());
+        List<ToolSetting> all = new ArrayList<>(settings.getOrDefault(tool, List.of()));
+        if (tool == Tool.WAL_G || tool == Tool.PGBACKREST) {
+            all.sort(Comparator.comparingInt(this::strength));
+        }
+        return all;
+    }
+
+    private int strength(ToolSetting setting) {
+        if (inCommands.contains(setting.place())) {
+            return 2;
+        }
+        return FILE_OF_WAL_G.matcher(setting.place().file()).matches() ? 0 : 1;
     }
 
     private void add(Path file) {
@@ -194,6 +211,7 @@ final class FoundSettings {
     }
 
     private void inCommand(SettingPlace place, String command) {
+        inCommands.add(place);
         for (String assignment : CallingCommand.of(command).assignments()) {
             int equals = assignment.indexOf('=');
             String name = assignment.substring(0, equals);

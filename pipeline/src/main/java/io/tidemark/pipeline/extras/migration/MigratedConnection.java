@@ -27,8 +27,31 @@ final class MigratedConnection {
             if (words.getOrDefault("dbname", Optional.empty()).isEmpty()) {
                 text.add("dbname=postgres");
             }
+            tls(cluster, words, target).ifPresent(text::add);
             target.set("cluster." + cluster + ".connection", first, String.join(" ", text));
         }
+    }
+
+    /**
+     * Without sslmode, libpq tries TLS and checks nothing, while Tidemark insists on a certificate that it can verify. Returns
+     * libpq's mode for a connection that stays on this host, and adds a remark for any other one.
+     */
+    private static Optional<String> tls(
+            String cluster, Map<String, Optional<ToolSetting>> words, TranslationTarget target) {
+        Optional<ToolSetting> host = words.getOrDefault("hostaddr", Optional.empty())
+                .or(() -> words.getOrDefault("host", Optional.empty()))
+                .filter(one -> !one.value().matches("([/@].*)?"));
+        if (host.isEmpty() || words.getOrDefault("sslmode", Optional.empty()).isPresent()) {
+            return Optional.empty();
+        }
+        if (host.get().value().matches("localhost|127\\.0\\.0\\.1|::1")) {
+            return Optional.of("sslmode=prefer");
+        }
+        target.remark(
+                host.get(),
+                "connects over TCP without checking the server's certificate, but Tidemark checks it: add sslrootcert=FILE to cluster."
+                        + cluster + ".connection, or sslmode=prefer to connect as before");
+        return Optional.empty();
     }
 
     /** Quotes a value for libpq: values with blanks need quotes, and quotes and backslashes need a backslash. */

@@ -44,6 +44,7 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
                     "there is nothing to import",
                     "name files of pgBackRest, WAL-G or Barman: tidemark config import /etc/pgbackrest/pgbackrest.conf");
         }
+        target.history().write(target);
         keys(target);
         return new MigrationResult(heading(draft) + draft.yaml(), remarks(target), commands(target), lines);
     }

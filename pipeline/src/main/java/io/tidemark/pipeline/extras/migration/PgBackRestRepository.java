@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.extras.migration;
 
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Translates one repository of pgBackRest. It keeps its name, for example {@code repo1}. */
 final class PgBackRestRepository {
@@ -26,7 +26,7 @@ final class PgBackRestRepository {
         return "repository." + name + ".s3." + setting;
     }
 
-    void translate(List<String> clusters) {
+    void translate() {
         ToolSetting byDefault = new ToolSetting(configuration, "", name + "-path", "/var/lib/pgbackrest");
         Optional<ToolSetting> type = take("type");
         Optional<ToolSetting> path = take("path");
@@ -51,7 +51,6 @@ final class PgBackRestRepository {
                     "keeps the repository on another host, where Tidemark has no server: mount that host's directory here as repository."
                             + name + ".directory, or use a bucket"));
         }
-        retention(clusters);
     }
 
     private void bucket(String path) {
@@ -101,34 +100,36 @@ final class PgBackRestRepository {
     }
 
     /**
-     * Translates the retention. pgBackRest counts full backups, and keeps the incremental ones that depend on them. Each of
-     * Tidemark's backups is complete by itself.
+     * Returns what the repository keeps. pgBackRest expires after each backup, and when {@code expire} is run. If the two
+     * commands have different rules, the result keeps what either one keeps.
+     *
+     * @param ofExpire the settings of that command
      */
-    private void retention(List<String> clusters) {
-        Optional<ToolSetting> full = take("retention-full");
-        boolean byTime = take("retention-full-type")
+    KeptHistory.Rule retention(SettingList ofExpire) {
+        return Stream.of(rule(settings), rule(ofExpire))
+                .flatMap(Optional::stream)
+                .reduce(KeptHistory.Rule::or)
+                .orElse(KeptHistory.Rule.EVERYTHING);
+    }
+
+    /** By default pgBackRest counts full backups, and keeps the incremental ones that depend on them. No rule of ours does that. */
+    private Optional<KeptHistory.Rule> rule(SettingList command) {
+        boolean byTime = command.take(name + "-retention-full-type")
                 .filter(type -> type.value().equals("time"))
                 .isPresent();
-        if (full.isEmpty()) {
-            return;
-        }
-        if (!byTime) {
-            target.remark(
-                    full.get(),
-                    "counts full backups, but each of Tidemark's backups is complete: set how far back you need to restore, for example cluster."
-                            + (clusters.size() == 1 ? clusters.get(0) : "<name>")
-                            + ".retention.window: 14d. Until then nothing is deleted");
-            return;
-        }
-        for (String cluster : clusters) {
-            String window = "cluster." + cluster + ".retention.window";
-            if (target.draft().has(window)) {
-                target.remark(
-                        full.get(),
-                        "is a rule for one repository, but Tidemark has one rule for all of them: check " + window);
-            } else {
-                target.set(window, full.get(), full.get().value() + "d");
+        return command.take(name + "-retention-full").map(full -> {
+            if (byTime && full.value().matches("0*[1-9][0-9]{0,6}")) {
+                int days = Integer.parseInt(full.value());
+                return new KeptHistory.Rule(new KeptHistory.Amount(days, days + "d", full), null);
             }
-        }
+            target.remark(
+                    full,
+                    (byTime
+                                    ? "is not a number of days"
+                                    : "counts full backups, but each of Tidemark's backups is complete")
+                            + ": set how far back you need to restore, for example repository." + name
+                            + ".retention.window: 14d. Until then nothing of this stanza is deleted there");
+            return KeptHistory.Rule.EVERYTHING;
+        });
     }
 }

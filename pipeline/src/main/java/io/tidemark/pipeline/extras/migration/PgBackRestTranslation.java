@@ -1,11 +1,15 @@
 package io.tidemark.pipeline.extras.migration;
 
+import io.tidemark.pipeline.config.KeyLikeText;
+import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,7 +26,13 @@ final class PgBackRestTranslation {
 
     private final SettingPlace configuration;
     private final TranslationTarget target;
-    private final Map<String, List<ToolSetting>> sections = new LinkedHashMap<>();
+
+    /** The settings of a repository that do not say where it is, or how it is reached. */
+    private static final Pattern NOT_OF_A_PLACE =
+            Pattern.compile("repo[0-9]+-(retention|cipher|bundle|block|hardlink|symlink).*");
+
+    /** The settings of each cluster that are not translated yet, by its new name. */
+    private final Map<String, SettingList> clusters = new LinkedHashMap<>();
 
     private PgBackRestTranslation(SettingPlace configuration, TranslationTarget target) {
         this.configuration = configuration;
@@ -31,23 +41,22 @@ final class PgBackRestTranslation {
 
     /** @param written not empty */
     static void translate(List<ToolSetting> written, TranslationTarget target) {
-        PgBackRestTranslation translation =
-                new PgBackRestTranslation(written.get(0).place(), target);
-        List<ToolSetting> environment = new ArrayList<>();
+        Map<String, List<ToolSetting>> sections = new LinkedHashMap<>();
         for (ToolSetting one : written) {
-            ToolSetting named = one.named(presentName(one.name()));
-            if (one.section().isEmpty()) {
-                environment.add(named);
-            } else if (one.section().indexOf(':') >= 0) {
-                PgBackRestAdvice.leftOver(named, target);
-            } else {
-                translation
-                        .sections
-                        .computeIfAbsent(one.section(), none -> new ArrayList<>())
-                        .add(named);
-            }
+            sections.computeIfAbsent(one.section().replaceFirst("\\s*:.*", ""), none -> new ArrayList<>())
+                    .add(one.named(presentName(one.name())));
         }
-        translation.translate(environment);
+        List<ToolSetting> outside = Objects.requireNonNullElse(sections.remove(""), List.of());
+        List<ToolSetting> global = Objects.requireNonNullElse(sections.remove(GLOBAL), List.of());
+        if (sections.isEmpty()) {
+            Optional<ToolSetting> named =
+                    new Stanza(global, List.of(), outside).ofBackups().take("stanza");
+            sections.put(named.map(ToolSetting::value).orElse("main"), List.of());
+        }
+        Map<String, Stanza> stanzas = new LinkedHashMap<>();
+        target.chosen(sections)
+                .forEach((name, own) -> stanzas.put(target.cluster(name), new Stanza(global, own, outside)));
+        new PgBackRestTranslation(written.get(0).place(), target).translate(stanzas);
     }
 
     /**
@@ -67,34 +76,73 @@ final class PgBackRestTranslation {
         return name.replaceFirst("^(repo|pg)-", "$11-").replaceFirst("-s3-verify-(ssl|tls)$", "-storage-verify-tls");
     }
 
-    private void translate(List<ToolSetting> environment) {
-        List<ToolSetting> global = new ArrayList<>(sections.getOrDefault(GLOBAL, List.of()));
-        sections.remove(GLOBAL);
-        List<ToolSetting> shared = new ArrayList<>(global);
-        // Repositories that are set for one stanza are translated too, because in Tidemark all clusters share the
-        // repositories.
-        sections.values()
-                .forEach(section -> section.stream()
-                        .filter(one -> one.name().startsWith("repo"))
-                        .forEach(shared::add));
-        shared.addAll(environment);
-        SettingList common = new SettingList(shared);
-        Optional<ToolSetting> stanza = common.take("stanza");
-        if (sections.isEmpty()) {
-            sections.put(stanza.map(ToolSetting::value).orElse("main"), new ArrayList<>());
-        }
-        List<String> clusters = new ArrayList<>();
-        target.chosen(sections).forEach((name, section) -> clusters.add(cluster(name, section, environment)));
-        repositories(common, clusters);
-        common.take("start-fast")
-                .filter(ToolSetting::isYes)
-                .ifPresent(fast -> target.set("backup.checkpoint", fast, "fast"));
-        common.take("archive-timeout")
-                .ifPresent(timeout -> target.set("backup.archive-timeout", timeout, time(timeout.value())));
-        compression(common);
-        common.rest().stream()
-                .filter(one -> !one.name().startsWith("pg"))
-                .forEach(one -> PgBackRestAdvice.leftOver(one, target));
+    private void translate(Map<String, Stanza> stanzas) {
+        stanzas.forEach((name, stanza) -> clusters.put(name, stanza.ofBackups()));
+        requireSamePlaces();
+        Map<String, List<String>> repositories = new LinkedHashMap<>();
+        clusters.forEach((name, settings) -> repositories.put(name, repositories(settings)));
+        stanzas.forEach((name, stanza) -> {
+            SettingList settings = Objects.requireNonNull(clusters.get(name));
+            SettingList expire = stanza.of("expire");
+            Optional<ToolSetting> byHand = settings.take("expire-auto").filter(one -> !one.isYes());
+            byHand.ifPresent(one -> target.remark(
+                    one,
+                    "leaves the expiry to you, but Tidemark expires after each backup: so no rule was set, and nothing is"
+                            + " deleted until you set cluster.<name>.retention"));
+            for (String repository : repositories.getOrDefault(name, List.of())) {
+                PgBackRestRepository translation =
+                        new PgBackRestRepository(repository, configuration, settings, target);
+                translation.translate();
+                KeptHistory.Rule rule = translation.retention(expire);
+                target.history().add(name, repository, byHand.isPresent() ? KeptHistory.Rule.EVERYTHING : rule);
+            }
+            server(name, settings);
+            stanza.ofOtherCommands().stream()
+                    .filter(one -> !one.name().matches("repo[0-9]+-retention-full.*") && !settings.had(one))
+                    .forEach(one -> PgBackRestAdvice.leftOver(one, target));
+        });
+        target.setForAll(
+                "backup.checkpoint",
+                each(settings ->
+                        settings.take("start-fast").filter(ToolSetting::isYes).map(fast -> fast.with("fast"))));
+        target.setForAll(
+                "backup.archive-timeout",
+                each(settings -> settings.take("archive-timeout").map(timeout -> timeout.with(time(timeout.value())))));
+        target.setForAll("compression.level", each(this::compression));
+        clusters.values().forEach(settings -> settings.rest().forEach(one -> PgBackRestAdvice.leftOver(one, target)));
+    }
+
+    private List<Optional<ToolSetting>> each(Function<SettingList, Optional<ToolSetting>> value) {
+        return clusters.values().stream().map(value).toList();
+    }
+
+    /** All clusters of one configuration share its repositories. No cluster may end up in the bucket of another one. */
+    private void requireSamePlaces() {
+        String first = clusters.keySet().iterator().next();
+        Map<String, String> expected = places(Objects.requireNonNull(clusters.get(first)));
+        clusters.forEach((name, settings) -> {
+            Map<String, String> own = places(settings);
+            TreeSet<String> different = new TreeSet<>(own.keySet());
+            different.addAll(expected.keySet());
+            different.removeIf(setting -> Objects.equals(own.get(setting), expected.get(setting)));
+            if (!different.isEmpty()) {
+                throw new UsageError(
+                        "the stanzas " + first + " and " + name + " have different repositories ("
+                                + KeyLikeText.hidden(different.first())
+                                + "), but all clusters of one configuration of Tidemark share theirs",
+                        "import each stanza into a file of its own: --cluster " + first + " --out /etc/tidemark/"
+                                + first + "/tidemark.yaml");
+            }
+        });
+    }
+
+    private static Map<String, String> places(SettingList settings) {
+        Map<String, String> places = new LinkedHashMap<>();
+        settings.rest().stream()
+                .filter(one -> one.name().startsWith("repo")
+                        && !NOT_OF_A_PLACE.matcher(one.name()).matches())
+                .forEach(one -> places.put(one.name(), one.value()));
+        return places;
     }
 
     /** Adds the unit: without one, pgBackRest means seconds. */
@@ -102,22 +150,19 @@ final class PgBackRestTranslation {
         return value.matches("[0-9]+") ? value + "s" : value;
     }
 
-    private void compression(SettingList common) {
-        Optional<ToolSetting> type = common.take("compress-type");
-        Optional<ToolSetting> level = common.take("compress-level");
+    private Optional<ToolSetting> compression(SettingList settings) {
+        Optional<ToolSetting> type = settings.take("compress-type");
+        Optional<ToolSetting> level = settings.take("compress-level");
         if (type.filter(one -> one.value().equals("zst")).isPresent()) {
-            level.ifPresent(one -> target.set("compression.level", one));
-        } else {
-            type.ifPresent(target::unneeded);
-            level.ifPresent(target::unneeded);
+            return level;
         }
+        type.ifPresent(target::unneeded);
+        level.ifPresent(target::unneeded);
+        return Optional.empty();
     }
 
-    private String cluster(String stanza, List<ToolSetting> section, List<ToolSetting> environment) {
-        String name = target.cluster(stanza);
-        List<ToolSetting> all = new ArrayList<>(section);
-        environment.stream().filter(one -> one.name().startsWith("pg")).forEach(all::add);
-        SettingList settings = new SettingList(all);
+    private void server(String name, SettingList settings) {
+        settings.take("stanza");
         Optional<ToolSetting> host = settings.take("pg1-host");
         host.ifPresent(
                 one -> target.remark(
@@ -133,29 +178,19 @@ final class PgBackRestTranslation {
         settings.take("backup-standby")
                 .filter(one -> !one.value().equals("n"))
                 .ifPresent(one -> target.set("cluster." + name + ".backup.prefer", one, "standby"));
-        settings.rest().stream()
-                .filter(one -> !one.name().startsWith("repo"))
-                .forEach(one -> PgBackRestAdvice.leftOver(one, target));
-        return name;
     }
 
-    private void repositories(SettingList common, List<String> clusters) {
+    /** Returns the names of the repositories that a stanza uses. */
+    private static List<String> repositories(SettingList settings) {
         TreeSet<Integer> numbers = new TreeSet<>();
-        for (ToolSetting one : common.rest()) {
+        for (ToolSetting one : settings.rest()) {
             Matcher name = NUMBERED.matcher(one.name());
             if (name.matches() && name.group(1).equals("repo") && name.group(2).length() < 4) {
                 numbers.add(Integer.parseInt(name.group(2)));
             }
         }
-        if (numbers.isEmpty()) {
-            numbers.add(1);
-        }
-        for (int number : numbers) {
-            new PgBackRestRepository("repo" + number, configuration, common, target).translate(clusters);
-        }
-        common.take("backup-standby")
-                .filter(one -> !one.value().equals("n"))
-                .ifPresent(one -> clusters.forEach(
-                        cluster -> target.set("cluster." + cluster + ".backup.prefer", one, "standby")));
+        return numbers.isEmpty()
+                ? List.of("repo1")
+                : numbers.stream().map(number -> "repo" + number).toList();
     }
 }

@@ -9,8 +9,10 @@ import java.util.Optional;
 /** Settings by name. A translation takes out those that it understands. If a name occurs twice, the later one counts. */
 final class SettingList {
     private final Map<String, ToolSetting> settings = new LinkedHashMap<>();
+    private final List<ToolSetting> written;
 
     SettingList(List<ToolSetting> written) {
+        this.written = List.copyOf(written);
         for (ToolSetting one : written) {
             settings.remove(one.name());
             settings.put(one.name(), one);
@@ -31,6 +33,11 @@ final class SettingList {
             first = first.isPresent() ? first : one;
         }
         return first;
+    }
+
+    /** Returns whether the list was made with this setting. */
+    boolean had(ToolSetting setting) {
+        return written.contains(setting);
     }
 
     /** Returns the settings that were not taken. */

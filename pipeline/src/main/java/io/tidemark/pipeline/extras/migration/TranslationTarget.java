@@ -26,9 +26,10 @@ final class TranslationTarget {
     private static final Pattern TOOL = Pattern.compile("(?i)(?<![a-z])(pgbackrest|wal-?[ge]|barman)(?![a-z])");
 
     private final ConfigurationDraft draft = new ConfigurationDraft();
-    private final Map<String, List<Said>> remarks = new LinkedHashMap<>();
+    private final Map<String, Set<Said>> remarks = new LinkedHashMap<>();
     private final Set<String> commands = new LinkedHashSet<>();
     private final Set<String> directories = new LinkedHashSet<>();
+    private final KeptHistory history = new KeptHistory();
     private final Path ownDirectory;
     private final @Nullable String only;
 
@@ -49,10 +50,14 @@ final class TranslationTarget {
         return draft;
     }
 
+    KeptHistory history() {
+        return history;
+    }
+
     /** Returns the remarks in the order of files and lines. */
     List<Remark> remarks() {
         List<Remark> all = new ArrayList<>();
-        for (List<Said> ofFile : remarks.values()) {
+        for (Set<Said> ofFile : remarks.values()) {
             ofFile.stream()
                     .sorted(Comparator.comparingInt(said -> said.about().place().line()))
                     .forEach(said -> all.add(Remark.of(said.about(), said.advice())));
@@ -97,8 +102,28 @@ final class TranslationTarget {
         return set(key, from, from.value());
     }
 
+    /**
+     * Sets a setting that the other tool has for each cluster, and Tidemark once for all. If the clusters differ, it is left out.
+     *
+     * @param values one for each cluster
+     */
+    void setForAll(String key, List<Optional<ToolSetting>> values) {
+        boolean same = values.stream()
+                        .map(one -> one.map(ToolSetting::value))
+                        .distinct()
+                        .count()
+                == 1;
+        values.stream().flatMap(Optional::stream).forEach(one -> {
+            if (same) {
+                set(key, one);
+            } else {
+                remark(one, "is not the same for all clusters, but " + key + " is: set it yourself");
+            }
+        });
+    }
+
     void remark(ToolSetting written, String advice) {
-        remarks.computeIfAbsent(written.place().file(), file -> new ArrayList<>())
+        remarks.computeIfAbsent(written.place().file(), file -> new LinkedHashSet<>())
                 .add(new Said(written, advice));
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.extras.migration;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +51,17 @@ final class WalGTranslation {
             return;
         }
         List<ToolSetting> named = new ArrayList<>();
-        written.forEach(one -> named.add(one.named(one.name().replaceFirst("^WAL[GE]_", ""))));
+        // WAL-G looks for a name of WAL-E only if its own name is not set anywhere.
+        written.stream()
+                .sorted(Comparator.comparing(one -> !one.name().startsWith("WALE_")))
+                .forEach(one -> named.add(one.named(one.name().replaceFirst("^WAL[GE]_", ""))));
         WalGTranslation translation = new WalGTranslation(new SettingList(named), target);
-        translation.server(target.cluster(cluster));
-        translation.storage();
+        String name = target.cluster(cluster);
+        translation.server(name);
+        // WAL-G has no rule in its settings: it deletes only when it is told to.
+        translation
+                .storage()
+                .forEach(repository -> target.history().add(name, repository, KeptHistory.Rule.EVERYTHING));
         translation.limits();
         translation.settings.rest().stream()
                 .filter(one -> one.original().matches("WAL[GE]_.*"))
@@ -91,12 +99,18 @@ final class WalGTranslation {
         MigratedConnection.set(cluster, words, target);
     }
 
-    private void storage() {
+    /** Returns the names of the repositories. */
+    private List<String> storage() {
+        List<String> names = new ArrayList<>();
         Optional<ToolSetting> bucket = settings.take("S3_PREFIX");
-        bucket.ifPresent(this::bucket);
+        bucket.ifPresent(place -> {
+            bucket(place);
+            names.add("remote");
+        });
         settings.take("FILE_PREFIX").ifPresent(path -> {
             String plain = path.value().replaceFirst("^file://(localhost)?", "");
             target.directory("local", path.with(plain));
+            names.add("local");
         });
         for (String other : List.of("GS_PREFIX", "AZ_PREFIX", "SSH_PREFIX", "SWIFT_PREFIX", "OSS_PREFIX")) {
             settings.take(other)
@@ -105,6 +119,7 @@ final class WalGTranslation {
                             "is neither a directory nor an S3 bucket, and Tidemark supports nothing else: configure another place under"
                                     + " repository"));
         }
+        return names;
     }
 
     private void bucket(ToolSetting place) {

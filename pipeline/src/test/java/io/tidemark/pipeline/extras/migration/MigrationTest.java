@@ -68,7 +68,7 @@ final class MigrationTest {
                 .containsOnly(
                         Map.entry("cluster.shop-db.data-directory", "/var/lib/postgresql/17/main"),
                         Map.entry("cluster.shop-db.connection", "host=/var/run/postgresql port=5433 dbname=postgres"),
-                        Map.entry("cluster.shop-db.retention.window", "30d"),
+                        Map.entry("repository.repo2.retention.window", "30d"),
                         Map.entry("repository.repo1.directory", "/var/lib/tidemark"),
                         Map.entry("repository.repo2.s3.bucket", "shop-backups"),
                         Map.entry("repository.repo2.s3.prefix", "tidemark/shop/"),
@@ -153,6 +153,8 @@ final class MigrationTest {
                                 "cluster.shop.connection",
                                 "host=db1.example.com user=barman dbname=postgres passfile=shop.pgpass"),
                         Map.entry("cluster.shop.retention.window", "4w"),
+                        Map.entry("cluster.shop.retention.keep-within", "4w"),
+                        Map.entry("cluster.shop.retention.keep-last", "2"),
                         Map.entry("cluster.shop.backup.max-age", "1d"),
                         Map.entry("repository.local.directory", "/var/lib/tidemark"),
                         Map.entry("backup.checkpoint", "fast"),
