@@ -32,7 +32,7 @@ public final class SourceFailure {
     /** For errors of the temporary files, such as that in which the manifest is sorted. */
     public static TidemarkException ofSpill(IOException e) {
         return new StoreFailed(
-                "a temporary file of the backup failed: " + e.getMessage(),
+                "the temporary file for sorting or indexing the files failed: " + e.getMessage(),
                 "set TMPDIR to a directory with room for about 1000 bytes a file of the cluster",
                 e);
     }
