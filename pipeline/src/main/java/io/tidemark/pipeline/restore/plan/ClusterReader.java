@@ -20,6 +20,7 @@ import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Inventory;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.Timelines;
+import io.tidemark.pipeline.restore.log.WalAsFound;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,6 +77,12 @@ final class ClusterReader {
                             new WalLocation(one.timeline(), one.stop().lsn())))
                     .map(Header::redo)
                     .toList();
+        }
+
+        /** Adds segments that the repository has only in another form: under pg_tde's encryption, or as a second content of the same name. */
+        void countOtherForms(WalAsFound asFound) {
+            asFound.segments().forEach(segment -> system.insert(segment, segmentSize()));
+            system.rivals().segments().keySet().forEach(rival -> system.insert(rival, segmentSize()));
         }
 
         StoredCluster withHistories(Map<TimelineId, Timelines.Known> others) {

@@ -21,7 +21,6 @@ import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.directory.WalSurvey;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
-import io.tidemark.pipeline.restore.history.Inventory;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.history.TimelinePath;
@@ -105,7 +104,7 @@ public final class RestorePlanner {
                     .orElseThrow();
             return new WalAsFound(source, cluster.system().system(), principals)
                     .look(cluster.system().asFound(), first, cluster.segmentSize())
-                    .doOnNext(asFound -> countOtherForms(cluster, asFound))
+                    .doOnNext(cluster::countOtherForms)
                     .flatMap(asFound -> withOldWal(cluster)
                             .flatMap(this::withExactStarts)
                             .flatMap(all -> onTimelineOfTarget(all, asFound)));
@@ -139,16 +138,6 @@ public final class RestorePlanner {
             notes.add("objects that are no WAL of this cluster, whose segments have " + size.bytes()
                     + " bytes, were left out: " + odd.get(0) + (odd.size() == 1 ? "" : " and others"));
         }
-    }
-
-    /**
-     * Adds segments that the repository has only in another form: under pg_tde's encryption, or as a second content of the same
-     * name.
-     */
-    private static void countOtherForms(StoredCluster cluster, WalAsFound asFound) {
-        Inventory.OfSystem system = cluster.system();
-        asFound.segments().forEach(segment -> system.insert(segment, cluster.segmentSize()));
-        system.rivals().segments().keySet().forEach(rival -> system.insert(rival, cluster.segmentSize()));
     }
 
     /**
@@ -322,8 +311,9 @@ public final class RestorePlanner {
                 .delayUntil(archived -> endOfLastSegment(cluster, branch, asFound)
                         .flatMap(ended -> last.completeUntil(request.target(), ended.orElse(null)))
                         .flatMap(complete -> last.nearest(request.target(), complete.orElse(null))
-                                .doOnNext(nearest -> proof.requireTarget(complete.orElse(null), nearest.orElse(null), choice.path(), forks))))
-.delayUntil(archived -> asFound.requireOpen(closed))
+                                .doOnNext(nearest -> proof.requireTarget(
+                                        complete.orElse(null), nearest.orElse(null), choice.path(), forks))))
+                .delayUntil(archived -> asFound.requireOpen(closed))
                 .flatMap(archived -> Mono.zip(
                         last.known(),
                         stop.find(),
@@ -382,7 +372,8 @@ public final class RestorePlanner {
         if (through == null || unarchived.isPresent() || request.target().kind() != RecoveryTarget.Kind.TIME) {
             return Mono.just(unarchived);
         }
-        return catalog.completeUntil(asFound.objectOf(through).orElseGet(() -> branch.objectOf(cluster.system().system(), through)))
+        return catalog.completeUntil(asFound.objectOf(through)
+                        .orElseGet(() -> branch.objectOf(cluster.system().system(), through)))
                 .map(Optional::of)
                 .defaultIfEmpty(Optional.empty());
     }
