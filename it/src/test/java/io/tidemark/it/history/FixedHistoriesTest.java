@@ -45,6 +45,8 @@ final class FixedHistoriesTest {
     void promotedWhileArchivingFails_thenCrashed_hasEveryCommit_andArchivesThem() throws Exception {
         histories.run(1, layout(Layout.Wal.PLAIN), history -> {
             history.production().outage(Production.Outage.ARCHIVING);
+            // No daemon may archive ahead.
+            history.production().cluster().killDaemons();
             Accidents.promote(history);
             // The checkpoint at the end of recovery would remove these segments before they are archived.
             for (int segment = 0; segment < 3; segment++) {
@@ -52,7 +54,8 @@ final class FixedHistoriesTest {
                 Writes.transaction(history, 5);
             }
             history.production().crash();
-            new Restores(history).replace(delta(history), Target.head(history, 2));
+history.production().startDaemon();
+ new Restores(history).replace(delta(history), Target.head(history, 2));
         });
     }
 

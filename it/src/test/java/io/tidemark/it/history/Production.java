@@ -108,11 +108,13 @@ final class Production implements AutoCloseable {
         }
     }
 
-    void startDaemon() {
+    void startDaemon() throws IOException {
+Path socket = cluster.directory().resolve("state/daemon.socket");
+Files.deleteIfExists(socket);
         Programs.Running daemon = cluster.product().start("daemon");
         Cluster.await(
                 server,
-                () -> Files.exists(cluster.directory().resolve("state/daemon.socket"))
+                () -> Files.exists(socket)
                         || !daemon.process().isAlive(),
                 "the daemon listens");
         if (!daemon.process().isAlive()) {

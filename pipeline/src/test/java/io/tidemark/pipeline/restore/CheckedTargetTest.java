@@ -256,7 +256,7 @@ final class CheckedTargetTest {
 
         assertRefused(
                 new RecoveryTarget.Time(TestRepository.ARCHIVED.plusSeconds(1)),
-                "the last WAL was archived at",
+                "the WAL has every commit up to",
                 "--time \"2026-11-27 02:01:00Z\"");
     }
 
