@@ -23,7 +23,7 @@ final class Accidents {
     }
 
     /** Shuts production down, lets it crash, or kills it. Returns whether it was shut down. */
-static boolean stopSomehow(History history) throws SQLException, IOException {
+    static boolean stopSomehow(History history) throws SQLException, IOException {
         Production production = history.production();
         int how = history.random().nextInt(4);
         if (how == 0) {
@@ -33,8 +33,10 @@ static boolean stopSomehow(History history) throws SQLException, IOException {
             history.note("kill -9");
             production.kill();
         } else {
-            history.note("crash"); production.crash(); }
-return how == 0;
+            history.note("crash");
+            production.crash();
+        }
+        return how == 0;
     }
 
     /** A server asks the archive when it is promoted, so the archive must answer. */
@@ -47,7 +49,10 @@ return how == 0;
         Production production = history.production();
         // The server asks the archive which timeline numbers are taken.
         Product product = production.cluster().product();
-        Cluster.execute(production.session(), "ALTER SYSTEM SET restore_command = '%s archive-get --config %s %%f %%p'".formatted(product.launcher(), product.configuration()));
+        Cluster.execute(
+                production.session(),
+                "ALTER SYSTEM SET restore_command = '%s archive-get --config %s %%f %%p'"
+                        .formatted(product.launcher(), product.configuration()));
         Cluster.execute(production.session(), "ALTER SYSTEM SET recovery_target_timeline = 'current'");
         production.crash();
         production.touch("standby.signal");

@@ -54,8 +54,8 @@ final class FixedHistoriesTest {
                 Writes.transaction(history, 5);
             }
             history.production().crash();
-history.production().startDaemon();
- new Restores(history).replace(delta(history), Target.head(history, 2));
+            history.production().startDaemon();
+            new Restores(history).replace(delta(history), Target.head(history, 2));
         });
     }
 
@@ -91,7 +91,8 @@ history.production().startDaemon();
             Writes.transaction(history, 5);
             Accidents.endOutage(history);
             CommitLedger.Commit last = history.ledger().head();
-            new Restores(history).copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
+            new Restores(history)
+                    .copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
         });
     }
 

@@ -109,14 +109,10 @@ final class Production implements AutoCloseable {
     }
 
     void startDaemon() throws IOException {
-Path socket = cluster.directory().resolve("state/daemon.socket");
-Files.deleteIfExists(socket);
+        Path socket = cluster.directory().resolve("state/daemon.socket");
+        Files.deleteIfExists(socket);
         Programs.Running daemon = cluster.product().start("daemon");
-        Cluster.await(
-                server,
-                () -> Files.exists(socket)
-                        || !daemon.process().isAlive(),
-                "the daemon listens");
+        Cluster.await(server, () -> Files.exists(socket) || !daemon.process().isAlive(), "the daemon listens");
         if (!daemon.process().isAlive()) {
             throw new AssertionError(
                     "the daemon has ended\n" + daemon.outcome(Duration.ZERO).said());

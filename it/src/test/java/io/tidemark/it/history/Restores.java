@@ -115,7 +115,8 @@ final class Restores {
         // WAL is replayed only from the archive.
         boolean supported = !oneDatabase
                 && !(inPlace && production.hasMountedWal())
-                && (!history.layout().encrypted() || (inPlace && archived)); if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
+                && (!history.layout().encrypted() || (inPlace && archived));
+        if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
             history.restart();
         }
     }

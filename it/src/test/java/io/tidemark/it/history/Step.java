@@ -23,7 +23,7 @@ enum Step {
     PROMOTE(3, Accidents::mayPromote, Accidents::promote),
     FAIL_OVER(1, History::isHealthy, Accidents::failOver),
     TRIAL(1, History::isHealthy, Accidents::trial),
-BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
+    BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),

@@ -58,10 +58,10 @@ final class OfferedFile {
     }
 
     Instant modified() {
- return stamp.modified().toInstant();
-}
+        return stamp.modified().toInstant();
+    }
 
-long sizeBytes() {
+    long sizeBytes() {
         return stamp.sizeBytes();
     }
 

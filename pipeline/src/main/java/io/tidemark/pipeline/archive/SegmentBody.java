@@ -66,7 +66,8 @@ final class SegmentBody {
             Extent extent,
             Node node,
             @Nullable CaptureName capture,
-            @Nullable AsFoundSegment asFound, @Nullable Instant modified) {}
+            @Nullable AsFoundSegment asFound,
+            @Nullable Instant modified) {}
 
     /** @param postgres major version of the server; 0 if it is not known */
     SegmentBody(SystemIdentifier system, int postgres, String tool, Clock clock, Compress compress, EventLog events) {

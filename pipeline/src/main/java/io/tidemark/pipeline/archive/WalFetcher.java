@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
@@ -12,8 +14,8 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.wal.ProvidedWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;

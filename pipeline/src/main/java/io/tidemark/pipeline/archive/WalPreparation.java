@@ -137,7 +137,8 @@ final class WalPreparation {
         SegmentKeys keys = offered.keys();
         WalState state = keys.state();
         CaptureName capture = state == WalState.PLAIN ? null : Captures.nameOf(keys.files());
-        SegmentBody.Segment segment = new SegmentBody.Segment(name, extent, node, capture, null, offered.file().modified());
+        SegmentBody.Segment segment = new SegmentBody.Segment(
+                name, extent, node, capture, null, offered.file().modified());
         Supplier<Flux<ByteBuf>> found = () -> found(offered.file(), keys);
         WalFileName file = extent == Extent.WHOLE ? new WalFileName.Segment(name) : new WalFileName.Partial(name);
         if (state == WalState.AS_FOUND) {

@@ -20,9 +20,14 @@ final class LaggingRepository {
      * @param why why the better repository cannot be used
      */
     static void requireAsFar(RestoreRequest request, RestorePlan.Draft used, RestorePlan.Draft better, Throwable why) {
-        boolean asFar = used.path().contains(new WalLocation(better.path().timeline(), better.end())) && !used.end().isBefore(better.end());
+        boolean asFar = used.path().contains(new WalLocation(better.path().timeline(), better.end()))
+                && !used.end().isBefore(better.end());
         if (isLatest(request) && !asFar) {
-            throw refusal(used, "its WAL ends at " + used.end() + ", and that of \"" + better.source().name() + "\" at " + better.end(), why);
+            throw refusal(
+                    used,
+                    "its WAL ends at " + used.end() + ", and that of \""
+                            + better.source().name() + "\" at " + better.end(),
+                    why);
         }
     }
 
@@ -33,11 +38,16 @@ final class LaggingRepository {
      * @param why why a required repository cannot be used
      */
     static void requireComplete(RestoreRequest request, RestorePlan.Draft optional, Throwable why) {
-        if (isLatest(request) && optional.system().unarchived().lastWrite(optional.wal().through()).isEmpty()) {
+        if (isLatest(request)
+                && optional.system()
+                        .unarchived()
+                        .lastWrite(optional.wal().through())
+                        .isEmpty()) {
             Instant last = optional.lastCommit();
             throw refusal(
                     optional,
-                    "it is optional and may lag behind" + (last == null ? "" : "; its last transaction is of " + TargetTime.setting(last)),
+                    "it is optional and may lag behind"
+                            + (last == null ? "" : "; its last transaction is of " + TargetTime.setting(last)),
                     why);
         }
     }
@@ -49,7 +59,8 @@ final class LaggingRepository {
     private static RefusedForSafety refusal(RestorePlan.Draft used, String lag, Throwable why) {
         String name = used.source().name();
         return new RefusedForSafety(
-                "repository \"" + name + "\" may not have the last commits: " + lag + ". The better repository cannot be used: " + why.getMessage(),
+                "repository \"" + name + "\" may not have the last commits: " + lag
+                        + ". The better repository cannot be used: " + why.getMessage(),
                 "bring that repository back, or restore what this one has: --repository " + ShellWord.of(name),
                 why);
     }

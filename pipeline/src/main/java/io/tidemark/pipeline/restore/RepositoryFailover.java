@@ -70,7 +70,7 @@ final class RepositoryFailover {
         events.report(
                 Event.of(RestoreEvent.REPOSITORY_LOST).with("repository", lost).with("why", text(why)));
         return restore.plan(plan.request(), others, left)
-.doOnNext(next -> LaggingRepository.requireAsFar(plan.request(), next.draft(), plan.draft(), why))
+                .doOnNext(next -> LaggingRepository.requireAsFar(plan.request(), next.draft(), plan.draft(), why))
                 .onErrorMap(SourceLost::isWhy, this::noTakeover)
                 .flatMap(next -> {
                     reportTakeover(lost, why, next);
@@ -98,7 +98,9 @@ final class RepositoryFailover {
     }
 
     private Throwable noTakeover(Throwable error) {
-String hint = error instanceof TidemarkException ours ? ours.hint().map("; "::concat).orElse("") : "";
+        String hint = error instanceof TidemarkException ours
+                ? ours.hint().map("; "::concat).orElse("")
+                : "";
         events.report(Event.of(RestoreEvent.NOT_TAKEN_OVER).with("why", text(error) + hint));
         failures.add(error);
         return firstFailure();

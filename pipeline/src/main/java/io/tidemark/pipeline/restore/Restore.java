@@ -209,9 +209,16 @@ public final class Restore {
     }
 
     /** Only a required repository has every segment that PostgreSQL has archived. */
-    private static void requireRequired(RestoreRequest request, List<Offer> offers, List<RestorePlan.Draft> drafts, List<Throwable> failures) {
-        List<String> required = offers.stream().filter(offer -> offer.requirement() == Requirement.REQUIRED).map(Offer::repository).toList();
-        if (!required.isEmpty() && !drafts.isEmpty() && drafts.stream().noneMatch(draft -> required.contains(draft.source().name()))) {
+    private static void requireRequired(
+            RestoreRequest request, List<Offer> offers, List<RestorePlan.Draft> drafts, List<Throwable> failures) {
+        List<String> required = offers.stream()
+                .filter(offer -> offer.requirement() == Requirement.REQUIRED)
+                .map(Offer::repository)
+                .toList();
+        if (!required.isEmpty()
+                && !drafts.isEmpty()
+                && drafts.stream()
+                        .noneMatch(draft -> required.contains(draft.source().name()))) {
             LaggingRepository.requireComplete(request, drafts.get(0), failures.get(0));
         }
     }
@@ -259,7 +266,7 @@ public final class Restore {
             List<Throwable> failures,
             @Nullable Unfinished before) {
         int ofDrafts = failures.size();
-PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
+        PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
         return Flux.fromIterable(drafts)
                 .transform(inTurn(draft -> completion
                         .complete(draft, drafts, failures)

@@ -80,14 +80,21 @@ final class LaggingRepositoryTest {
     @Test
     void optionalRepository_isNotTakenForComplete_whileTheRequiredOneIsAway() {
         Restore.Offer away = new Restore.Offer("paris", Mono.error(new StoreUnavailable("no route", null)));
-        Restore.Offer optional = new Restore.Offer("oslo", Requirement.OPTIONAL, Mono.just(oslo.source("oslo", oslo.store())));
+        Restore.Offer optional =
+                new Restore.Offer("oslo", Requirement.OPTIONAL, Mono.just(oslo.source("oslo", oslo.store())));
         RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
 
-        assertThatThrownBy(() -> Running.restore().plan(latest, List.of(away, optional)).block())
+        assertThatThrownBy(() ->
+                        Running.restore().plan(latest, List.of(away, optional)).block())
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("may not have the last commits")
                 .hasMessageContaining("no route");
-        assertThat(Running.restore().plan(latest, List.of(optional)).block()).as("as with --repository oslo").isNotNull();
-        assertThat(Running.restore().plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)).block()).isNotNull();
+        assertThat(Running.restore().plan(latest, List.of(optional)).block())
+                .as("as with --repository oslo")
+                .isNotNull();
+        assertThat(Running.restore()
+                        .plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional))
+                        .block())
+                .isNotNull();
     }
 }

@@ -186,7 +186,9 @@ public final class RestoreOperation {
     private List<Restore.Offer> offers(Request request, List<Repository> opened) {
         List<Restore.Offer> offers = new ArrayList<>();
         for (RepositorySettings settings : site.configuration().repositories(request.repositories())) {
-            offers.add(new Restore.Offer(settings.name(), settings.requirement(),
+            offers.add(new Restore.Offer(
+                    settings.name(),
+                    settings.requirement(),
                     opening(request, settings).doOnNext(opened::add).map(RestoreSource::of)));
         }
         return offers;

@@ -3,7 +3,7 @@
  * there.
  *
  * <p>{@link io.tidemark.pipeline.postgres.pgwal.WalDirectory} reads the marks in archive_status. The command {@code check} and the daemon's
- * metrics show the result.
+ * metrics show the result. {@link io.tidemark.pipeline.postgres.pgwal.ProvidedWal} names the files that a restore has put there.
  */
 @NullMarked
 package io.tidemark.pipeline.postgres.pgwal;

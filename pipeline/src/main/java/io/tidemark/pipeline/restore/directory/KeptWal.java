@@ -4,12 +4,12 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.StandbySettings;
+import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.wal.ProvidedWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -59,7 +59,10 @@ public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, Stan
 
     /** Returns the oldest complete segment. Empty if there is none. */
     public Optional<WalSegmentName> firstToArchive() {
-        return ready.stream().filter(WalFileName.Segment.class::isInstance).flatMap(name -> name.segment().stream()).min(WalSegmentName::compareTo);
+        return ready.stream()
+                .filter(WalFileName.Segment.class::isInstance)
+                .flatMap(name -> name.segment().stream())
+                .min(WalSegmentName::compareTo);
     }
 
     /** Returns when each WAL file in a directory was last changed. */

@@ -9,7 +9,6 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.restore.OldCluster;
@@ -91,7 +90,11 @@ public final class WalSurvey {
                 .then(Mono.just(found))
                 .onErrorMap(
                         IOException.class,
-                        e -> new RefusedForSafety("cannot look at the WAL of the old cluster: " + SystemWords.of(e), "--in-place " + OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has, and leaves that WAL alone", e));
+                        e -> new RefusedForSafety(
+                                "cannot look at the WAL of the old cluster: " + SystemWords.of(e),
+                                "--in-place " + OldCluster.Consent.WITHOUT_OLD_WAL
+                                        + " restores what the repository has, and leaves that WAL alone",
+                                e));
     }
 
     /**
@@ -121,13 +124,14 @@ public final class WalSurvey {
             } catch (IOException e) {
                 // A failing disk must not stop a restore that neither replays nor removes what is on it.
                 boolean leftAlone = source.age() == WalSource.Age.EARLIER
-                        || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && !request.mayReplayOldClustersWal());
+                        || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER
+                                && !request.mayReplayOldClustersWal());
                 if (!leftAlone) {
                     throw e;
                 }
             }
         }
-for (TimelineId timeline : found.segments().keySet().stream()
+        for (TimelineId timeline : found.segments().keySet().stream()
                 .map(WalSegmentName::timeline)
                 .distinct()
                 .toList()) {

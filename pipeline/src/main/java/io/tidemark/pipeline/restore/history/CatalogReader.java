@@ -97,7 +97,8 @@ public final class CatalogReader {
 
     /** Emits a time up to which the WAL through a segment has every commit. Empty if the segment does not tell. */
     public Mono<Instant> completeUntil(ObjectName segment) {
-        return SecondObject.readWithFallback(source.objects(), segment, found -> source.objects().facts(found))
+        return SecondObject.readWithFallback(
+                        source.objects(), segment, found -> source.objects().facts(found))
                 .flatMap(facts -> Mono.justOrEmpty(SegmentEnding.completeUntil(facts)));
     }
 

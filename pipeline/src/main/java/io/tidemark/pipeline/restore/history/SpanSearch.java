@@ -208,8 +208,8 @@ public final class SpanSearch {
         return segment == null
                 ? Mono.empty()
                 : catalog.completeUntil(ObjectNames.segment(system, segment))
-.switchIfEmpty(catalog.written(ObjectNames.segment(system, segment)))
- // the segment is stored under pg_tde's encryption, and so has another name
+                        .switchIfEmpty(catalog.written(ObjectNames.segment(system, segment)))
+                        // the segment is stored under pg_tde's encryption, and so has another name
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty());
     }
 

@@ -158,13 +158,15 @@ public final class LastTransaction {
         if (!backup.redo().isBefore(end) || !(target instanceof RecoveryTarget.Time time)) {
             return Mono.just(Optional.ofNullable(known));
         }
-        Instant first = known == null || known.isBefore(backup.stop().time()) ? backup.stop().time() : known;
+        Instant first = known == null || known.isBefore(backup.stop().time())
+                ? backup.stop().time()
+                : known;
         return (time.time().isAfter(first) ? knownUntil().filter(first::isBefore) : Mono.<Instant>empty())
                 .defaultIfEmpty(first)
                 .map(Optional::of);
     }
 
-/** Emits the last transaction if the target's time is later than the time up to which the WAL is complete. */
+    /** Emits the last transaction if the target's time is later than the time up to which the WAL is complete. */
     public Mono<Optional<End>> nearest(RecoveryTarget target, @Nullable Instant archived) {
         return archived != null
                         && target instanceof RecoveryTarget.Time time

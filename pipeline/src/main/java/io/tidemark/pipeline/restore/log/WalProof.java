@@ -4,7 +4,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -189,7 +188,8 @@ public final class WalProof {
                     yield none;
                 }
                 yield time.isAfter(completeUntil)
-                        ? "the WAL has every commit up to " + TargetTime.setting(completeUntil) + ", and later ones may not be archived yet"
+                        ? "the WAL has every commit up to " + TargetTime.setting(completeUntil)
+                                + ", and later ones may not be archived yet"
                         : "";
             }
             case XID, NAME -> wal.through() == null ? none : "";

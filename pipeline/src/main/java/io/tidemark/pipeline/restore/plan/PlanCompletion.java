@@ -3,7 +3,6 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -230,7 +229,7 @@ public final class PlanCompletion {
         ServerPlan server = new ServerPlan(request, draft, contents);
         server.addRecovery(restoreCommand, repositories, end);
         server.keepUntilArchived(wal);
-server.addNeededByReplay(present(root), wal.needed());
+        server.addNeededByReplay(present(root), wal.needed());
         server.addTablespacesAndDatabases(end);
         failures.forEach(why -> server.note("a repository was left out: " + why.getMessage()));
         server.addNotes(PlanNotes.of(request, draft, survey, start, old.files()));

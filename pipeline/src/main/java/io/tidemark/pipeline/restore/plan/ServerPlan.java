@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
@@ -115,9 +114,11 @@ final class ServerPlan {
     void keepUntilArchived(KeptWal wal) {
         WalSegmentSize size = draft.segmentSize();
         wal.firstToArchive()
-                .filter(first -> request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER && first.start(size).isBefore(draft.end()))
+                .filter(first -> request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
+                        && first.start(size).isBefore(draft.end()))
                 // The checkpoint at the end of recovery may be in the next segment.
-                .ifPresent(first -> settings = RecoverySettings.keepingWal(settings, draft.end().distanceFrom(first.start(size)) + size.bytes()));
+                .ifPresent(first -> settings = RecoverySettings.keepingWal(
+                        settings, draft.end().distanceFrom(first.start(size)) + size.bytes()));
     }
 
     /**

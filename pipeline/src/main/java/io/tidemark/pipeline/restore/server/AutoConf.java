@@ -75,7 +75,9 @@ public final class AutoConf {
 
     private static boolean isOurs(String line, Set<String> replaced) {
         String name = name(line);
-        return (replaced.contains(name) && !name.equals(KEPT_WAL)) || name.equals("recovery_target") || name.startsWith("recovery_target_");
+        return (replaced.contains(name) && !name.equals(KEPT_WAL))
+                || name.equals("recovery_target")
+                || name.startsWith("recovery_target_");
     }
 
     /**

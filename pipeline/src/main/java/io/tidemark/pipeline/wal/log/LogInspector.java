@@ -24,12 +24,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
 
 /** Collects {@link LogFacts} from the records of one segment, in order. For one thread. */
 public final class LogInspector implements SelectiveReading {
     /** XLOG_SWITCH. Source: PostgreSQL 17, pg_control.h. */
- private static final int SWITCH = 0x40;
+    private static final int SWITCH = 0x40;
 
     /** The largest length of each list. */
     private static final int MOST = 512;
@@ -51,7 +50,7 @@ public final class LogInspector implements SelectiveReading {
     private final Map<Long, List<Long>> locks = new HashMap<>();
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
     private long records;
- private boolean switched;
+    private boolean switched;
     private LogFacts.@Nullable Ends ends;
     private LogFacts.@Nullable XidRange xids;
     private LogFacts.@Nullable Parameters parameters;
@@ -78,7 +77,7 @@ public final class LogInspector implements SelectiveReading {
 
     @Override
     public Wanted wants(int resourceManager, int operation) {
- switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
+        switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
         Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
         return wanted == Wanted.NAMES && cut.contains(Part.NAMES) ? Wanted.NOTHING : wanted;
     }
