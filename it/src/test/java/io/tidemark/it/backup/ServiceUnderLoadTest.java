@@ -105,6 +105,7 @@ final class ServiceUnderLoadTest {
             System.out.println(Cluster.text(session, "SELECT archived_count FROM pg_stat_archiver") + " segments, "
                     + Cluster.text(session, "SELECT pg_size_pretty(pg_database_size('postgres'))") + ", " + uses);
             assertThat(Cluster.text(session, "SELECT failed_count FROM pg_stat_archiver"))
+                    .as(Files.readString(cluster.directory().resolve("log/data.log")))
                     .isEqualTo("0");
             bulk = Cluster.text(session, BULK);
         }

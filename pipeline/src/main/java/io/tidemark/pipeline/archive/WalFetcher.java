@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.sinks.InTurn.inTurn;
-
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
