@@ -66,8 +66,7 @@ public final class RestoreCommand implements Verb {
 
     @Option(
             names = "--allow-invalid-database",
-            description =
-                    "Restore to a target inside a DROP DATABASE, although that database can then only be dropped.")
+            description = "Restore to a target at which a database was being dropped, although it is invalid then.")
     boolean allowInvalidDatabase;
 
     @Option(names = "--yes", description = "With --before: restore without a question.")

@@ -29,7 +29,7 @@ public record RecoveryStop(
     public record Mark(long database, Lsn lsn) {
 
         private String text() {
-            return "the target lies inside a DROP DATABASE: it has made the database with OID " + database
+            return "the target lies inside the drop of a database, which has made the one with OID " + database
                     + " invalid at " + lsn + ", and has not committed yet";
         }
     }
@@ -61,7 +61,7 @@ public record RecoveryStop(
         List<String> notes = new ArrayList<>();
         if (avoided != null) {
             notes.add(
-                    "a DROP DATABASE had begun at the target, and had made its database invalid: recovery stops before that, at "
+                    "a database was being dropped at the target, and was invalid already: recovery stops before that, at "
                             + avoided.lsn() + ". No commit lies in between");
         }
         if (invalid != null) {
