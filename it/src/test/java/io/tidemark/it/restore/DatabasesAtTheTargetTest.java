@@ -119,7 +119,7 @@ final class DatabasesAtTheTargetTest {
         Programs.Outcome refused = dryRun("--time", duringTheDrop);
 
         assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
-        assertThat(refused.said()).contains("DROP DATABASE", "--exclusive", "--allow-invalid-database");
+        assertThat(refused.said()).contains("the drop of a database", "--exclusive", "--allow-invalid-database");
         assertThat(dryRun("--time", duringTheDrop, "--allow-invalid-database").exit())
                 .isZero();
     }
