@@ -94,7 +94,8 @@ public final class StoppedCluster {
             for (Path file : overwritten) {
                 WalFiles.copy(file, beside.resolve(file.getFileName()));
             }
-            for (Path directory : List.of(beside, all, requireNonNull(all.getParent()))) {
+            Path above = requireNonNull(all.getParent());
+            for (Path directory : List.of(beside, all, above)) {
                 SafeDirectory.sync(directory.toRealPath());
             }
         } catch (IOException e) {
