@@ -10,6 +10,7 @@ import io.tidemark.it.cluster.IntegrityCheck;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -136,15 +137,7 @@ final class ServiceUnderLoadTest {
     private void startService(PostgresServer server) throws Exception {
         // Commands and service must agree about the connection, or the service leaves the archiving to the commands.
         change("connection: \"" + cluster.connection(server) + "\"");
-        Programs programs = environment
-                .programs()
-                .with(Map.of(
-                        "TIDEMARK_KEYS__MEMORY",
-                        cluster.directory() + "/state",
-                        "TIDEMARK_JAVA_OPTS",
-                        "-XX:ActiveProcessorCount=16"));
-        service = cluster.product()
-                .with(programs)
+        service = atFullSpeed()
                 .start(
                         "daemon",
                         "--set=daemon.metrics=127.0.0.1:" + metricsPort,
@@ -152,6 +145,18 @@ final class ServiceUnderLoadTest {
                         "--set=cluster.prod.retention.keep-last=2",
                         "--set=cluster.prod.retention.grace=0s");
         await("the service", () -> cluster.run("daemon", "status").output().contains("as a service"));
+    }
+
+    /** Other scenarios turn the optimizing compiler off. Without it, gigabytes take many minutes. */
+    private Product atFullSpeed() {
+        return cluster.product()
+                .with(environment
+                        .programs()
+                        .with(Map.of(
+                                "TIDEMARK_KEYS__MEMORY",
+                                cluster.directory() + "/state",
+                                "TIDEMARK_JAVA_OPTS",
+                                "-XX:ActiveProcessorCount=16")));
     }
 
     private void schedule() throws Exception {
@@ -211,7 +216,10 @@ final class ServiceUnderLoadTest {
     }
 
     private void requireRestored(String bulk) throws Exception {
-        PostgresServer restored = cluster.restore("copy", "--latest");
+        Programs.Outcome restore = atFullSpeed()
+                .run("restore", "--to", cluster.newDirectory("copy").toString());
+        assertThat(restore.exit()).as(restore.said()).isZero();
+        PostgresServer restored = cluster.serverOn("copy");
         restored.start();
         try (Connection session = restored.connect()) {
             await(
