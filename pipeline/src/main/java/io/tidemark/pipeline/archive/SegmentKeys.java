@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -58,12 +57,7 @@ record SegmentKeys(
 
     /** Returns whether the server encrypts the WAL that it writes now. This segment may still be in plain. */
     boolean isOfServerThatEncrypts() {
-        return files.walKeys().stream()
-                .flatMap(keys -> keys.entries().stream())
-                .filter(range -> range.kind() != WalKeyFile.Kind.INVALID)
-                .reduce((earlier, later) -> later)
-                .filter(last -> last.kind() == WalKeyFile.Kind.ENCRYPTED)
-                .isPresent();
+        return files.encryptsWal();
     }
 
     @Override

@@ -3,8 +3,6 @@ package io.tidemark.pipeline.backup;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.github.luben.zstd.ZstdCompressCtx;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonPrimitive;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
@@ -26,6 +24,8 @@ import io.tidemark.pipeline.backup.parent.ParentSearch;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
 import io.tidemark.pipeline.backup.source.SourceFailure;
+import io.tidemark.pipeline.backup.tde.PlainTables;
+import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
@@ -33,15 +33,12 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
-import io.tidemark.pipeline.stage.ContentDigest;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,19 +187,28 @@ public final class BackupRun implements AutoCloseable {
                                 ObjectNames.manifest(system, label),
                                 made.body(parts.files()),
                                 BackupRun::requirePublished)
-                        .then(Mono.fromSupplier(() -> new BackupResult(
+                        .then(Mono.defer(() -> encryption(check, made.footer())))
+                        .map(encryption -> new BackupResult(
                                 check.header().on(earlier.parent()),
                                 earlier.whyFull(),
                                 made.footer(),
                                 storedBytes(),
                                 findings.badFiles(),
                                 findings.badFileCount(),
-                                findings.encryption(check.keys(), detector.plainWithKey()),
+                                encryption,
                                 warnings,
                                 targets.stillIn(),
                                 targets.whyDropped(),
                                 Duration.between(began, parts.clock().instant()),
-                                reading))));
+                                reading)));
+    }
+
+    private Mono<TdeSummary> encryption(FinalCheck check, Footer footer) {
+        SealedObjects stored = targets.remaining().get(0).objects();
+        return findings.encryption(
+                check.keys(),
+                detector.plainWithKey(),
+                PlainTables.of(stored, check.header(), footer.files(), check.keys(), parts.cpu()));
     }
 
     @Override
@@ -332,7 +338,12 @@ public final class BackupRun implements AutoCloseable {
             }
             return builder.end((digest, footer, frames) -> {
                 check.requireWhole(footer);
-                return facts(header, digest, footer, frames);
+                return ManifestFacts.of(
+                        Facts.of("manifest", digest, parts.clock().instant(), settings.tool()),
+                        header,
+                        footer,
+                        storedBytes(),
+                        frames);
             });
         }
     }
@@ -355,30 +366,6 @@ public final class BackupRun implements AutoCloseable {
         all.sort(Comparator.comparingInt(ManifestLine.Pack::number));
         packing.requireAmong(all);
         return all;
-    }
-
-    private Facts facts(Header header, ContentDigest digest, Footer footer, ManifestFrames frames) {
-        return Facts.of("manifest", digest, parts.clock().instant(), settings.tool())
-                .with("label", label.value())
-                .with("backup", header.backup().toString())
-                .with(
-                        "parent",
-                        header.parent() == null
-                                ? JsonNull.INSTANCE
-                                : new JsonPrimitive(header.parent().value()))
-                .with("node", header.node().toString())
-                .with("origin", header.origin().toString())
-                .with("timeline", header.timeline().toString())
-                .with("redo", header.redo().toString())
-                .with("start", header.start().lsn().toString())
-                .with("stop", header.stop().lsn().toString())
-                .with("startTime", UtcTime.format(header.start().time()))
-                .with("stopTime", UtcTime.format(header.stop().time()))
-                .with("files", footer.files())
-                .with("bytes", footer.bytes())
-                .with("storedBytes", storedBytes())
-                .with("badBlocks", footer.badBlocks())
-                .with("frames", frames.json());
     }
 
     /** The manifest's name decides: another object there is the end of this backup. */

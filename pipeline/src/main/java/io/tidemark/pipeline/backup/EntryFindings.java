@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup;
 
-import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.backup.BackupResult.BadFile;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
@@ -8,22 +7,18 @@ import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.catalog.names.BackupNames;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import java.util.ArrayList;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /**
  * Collects what a person has to know about the files of a finished backup: damaged pages, and what became of pg_tde's
  * encryption. Sees each entry once, while the manifest is written.
  */
 final class EntryFindings {
-    /**
-     * PostgreSQL itself creates relations with lower numbers, and pg_tde never encrypts them. Source: PostgreSQL 17,
-     * FirstNormalObjectId (access/transam.h).
-     */
-    private static final long FIRST_OF_USERS = 16_384;
-
     private final EventLog events;
     private final List<BadFile> badFiles = new ArrayList<>();
     private final List<String> asFound = new ArrayList<>();
@@ -58,15 +53,17 @@ final class EntryFindings {
      * Returns what became of pg_tde's encryption.
      *
      * @param plainWithKey files that are not encrypted although pg_tde has a key for them
+     * @param tables finds the user's unencrypted tables; may be empty
      */
-    TdeSummary encryption(SeenKeys keys, List<String> plainWithKey) {
-        return TdeSummary.of(keys)
-                .with(opened, asFound, asFoundCount, plainWithKey, new TdeSummary.Files(plain, plainCount));
+    Mono<TdeSummary> encryption(SeenKeys keys, List<String> plainWithKey, Mono<TdeSummary.Files> tables) {
+        return (keys.isEmpty() ? Mono.<TdeSummary.Files>empty() : tables)
+                .defaultIfEmpty(new TdeSummary.Files(plain, plainCount, TdeSummary.Counted.RELATIONS))
+                .map(found -> TdeSummary.of(keys).with(opened, asFound, asFoundCount, plainWithKey, found));
     }
 
     private void countEncryption(StoredFile file) {
         RelationSegment relation = file.relation();
-        boolean isMain = relation != null && relation.segment() == 0 && isMainOrInit(relation.fork());
+        boolean isMain = relation != null && TdeSummary.isFirstFile(relation);
         if (file.state() == FileState.OPENED && isMain) {
             opened++;
         } else if (file.state() == FileState.AS_FOUND) {
@@ -77,17 +74,12 @@ final class EntryFindings {
         } else if (relation != null
                 && isMain
                 && file.size() > 0
-                && relation.locator().relation() >= FIRST_OF_USERS) {
+                && relation.locator().relation() >= BackupNames.FIRST_OF_USERS) {
             plainCount++;
             if (plain.size() < TdeSummary.MOST_NAMES) {
                 plain.add(file.path().toString());
             }
         }
-    }
-
-    /** A backup holds no other fork of an unlogged relation than the initialisation fork. */
-    private static boolean isMainOrInit(ForkNumber fork) {
-        return fork == ForkNumber.MAIN || fork == ForkNumber.INIT;
     }
 
     private void reportBadBlocks(StoredFile file) {

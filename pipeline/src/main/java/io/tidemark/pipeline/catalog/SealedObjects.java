@@ -54,16 +54,32 @@ public final class SealedObjects {
     private final String cluster;
     private final Keyring keys;
     private final Scheduler cpu;
+    private final EncryptedSegments encryptedSegments;
 
     /**
      * @param cluster the cluster's uuid
      * @param keys lent: whoever opened the repository closes them
      */
     public SealedObjects(ObjectStore store, String cluster, Keyring keys, Scheduler cpu) {
+        this(store, cluster, keys, cpu, EncryptedSegments.WITHOUT_KEYS);
+    }
+
+    private SealedObjects(
+            ObjectStore store, String cluster, Keyring keys, Scheduler cpu, EncryptedSegments encryptedSegments) {
+        this.encryptedSegments = encryptedSegments;
         this.store = store;
         this.cluster = cluster;
         this.keys = keys;
         this.cpu = cpu;
+    }
+
+    /** Returns the same objects, for which {@link StoredSegments} can also read WAL that pg_tde still encrypts. */
+    public SealedObjects with(EncryptedSegments decryption) {
+        return new SealedObjects(store, cluster, keys, cpu, decryption);
+    }
+
+    EncryptedSegments encryptedSegments() {
+        return encryptedSegments;
     }
 
     ObjectStore store() {

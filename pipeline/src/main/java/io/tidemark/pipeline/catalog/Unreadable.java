@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog;
 
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
@@ -22,5 +23,10 @@ public final class Unreadable {
     /** Whether an object cannot be read for any reason of its own, an unknown format included. */
     public static boolean isAboutOneObject(Throwable error) {
         return isDamagedOrMissing(error) || error instanceof NotInThisVersion;
+    }
+
+    /** Whether WAL cannot be read because of its object, or because pg_tde's key for it is not available. */
+    public static boolean isDamagedOrWithoutKey(Throwable error) {
+        return isDamagedOrMissing(error) || error instanceof KeysFailed;
     }
 }

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
 import io.tidemark.sinks.StoreCapabilities;
@@ -181,7 +182,7 @@ public final class ConfiguredSite implements Site {
     }
 
     @Override
-    public ConfiguredKeys keys() {
+    public synchronized ConfiguredKeys keys() {
         if (keys == null) {
             keys = new ConfiguredKeys(configuration().keys(), engine.environment(), random(), files(), keyServers());
         }
@@ -194,7 +195,7 @@ public final class ConfiguredSite implements Site {
         return new PrincipalKeys(providers::of);
     }
 
-    private KeyServers keyServers() {
+    private synchronized KeyServers keyServers() {
         if (keyServers == null) {
             keyServers = new KeyServers(engine::loops, files(), random(), engine.environment(), this::events, clock());
         }
@@ -213,7 +214,12 @@ public final class ConfiguredSite implements Site {
 
     @Override
     public RepositoryAccess repositories(ClusterSettings cluster) {
-        return new RepositoryAccess(keysets(cluster), cpu());
+        return occasion.isForOneFile()
+                ? new RepositoryAccess(keysets(cluster), cpu())
+                : new RepositoryAccess(
+                        keysets(cluster),
+                        cpu(),
+                        () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory())));
     }
 
     @Override

@@ -6,7 +6,9 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RepositoryAccess;
@@ -96,4 +98,15 @@ public interface Site {
      * @param dataDirectory where relative paths in pg_tde's files start; null if there is none
      */
     PrincipalKeys principalKeys(TdeProviders.StandIns standIns, @Nullable Path dataDirectory);
+
+    /** Does the same with the cluster's own settings. With {@code tde.state: off}, no principal key is asked for. */
+    default PrincipalKeys principalKeys(ClusterSettings cluster, @Nullable Path dataDirectory) {
+        if (cluster.tde().state() == TdeSettings.State.OFF) {
+            return new PrincipalKeys(provider -> {
+                throw new KeysFailed(
+                        "pg_tde's keys are not asked for", "cluster." + cluster.name() + ".tde.state is off");
+            });
+        }
+        return principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), dataDirectory);
+    }
 }

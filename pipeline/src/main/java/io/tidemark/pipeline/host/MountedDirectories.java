@@ -36,6 +36,11 @@ public final class MountedDirectories {
                 .toList();
     }
 
+    /** Returns the directories on which something is mounted now. Blocks. */
+    public static List<String> mountPoints() throws IOException {
+        return words(MOUNTED, MOUNTED_POINT);
+    }
+
     private static String word(String line, int number) {
         String[] words = line.split("[ \t]+", -1);
         return words.length <= number

@@ -4,6 +4,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.KeyCacheSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.RecipientSettings;
@@ -223,13 +224,13 @@ public final class ConfiguredKeys {
     }
 
     private KeySource source(KeyProviderSettings provider, KeyServers servers) {
-        // There are exactly three kinds. Java 17 has no switch that could check this.
-        if (provider instanceof KeyProviderSettings.InVault vault) {
-            return servers.cached(servers.vault(vault), settings.cache());
-        }
-        return provider instanceof KeyProviderSettings.InKmip kmip
-                ? servers.cached(servers.kmip(kmip), settings.cache())
-                : KeySource.file(file((KeyProviderSettings.FromFile) provider));
+        return provider instanceof KeyProviderSettings.FromFile file
+                ? KeySource.file(file(file))
+                : servers.cached(provider, settings.cache());
+    }
+
+    KeyCacheSettings cache() {
+        return settings.cache();
     }
 
     private KeyProvider file(KeyProviderSettings.FromFile settings) {

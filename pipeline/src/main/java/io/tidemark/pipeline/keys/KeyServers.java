@@ -8,6 +8,7 @@ import io.tidemark.pipeline.keys.cache.CacheBounds;
 import io.tidemark.pipeline.keys.cache.CachingKeyProvider;
 import io.tidemark.pipeline.keys.kmip.KmipClients;
 import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
+import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultPlace;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ public final class KeyServers implements AutoCloseable {
     private final Supplier<EventLog> events;
     private final Clock clock;
     private final List<CachingKeyProvider> caches = new ArrayList<>();
+    private final Map<KeyProviderSettings, KeyProvider> ofPgTde = new HashMap<>();
     private @Nullable KmipClients kmip;
     private @Nullable Scheduler timers;
 
@@ -66,12 +69,12 @@ public final class KeyServers implements AutoCloseable {
         this.clock = clock;
     }
 
-    KeySource kmip(KeyProviderSettings.InKmip settings) {
+    private KeySource kmip(KeyProviderSettings.InKmip settings) {
         KmipKeyProvider provider = new KmipKeyProvider(settings, kmipClients(), timers(), random, events.get());
         return new KeySource(RecipientKind.KMIP, provider, provider, provider);
     }
 
-    KeySource vault(KeyProviderSettings.InVault settings) {
+    private KeySource vault(KeyProviderSettings.InVault settings) {
         VaultPlace place = new VaultPlace(
                 settings.address(),
                 settings.mount(),
@@ -85,8 +88,17 @@ public final class KeyServers implements AutoCloseable {
         return new KeySource(RecipientKind.VAULT, provider, null, provider);
     }
 
+    /**
+     * Returns the client for a key server that pg_tde's own files name. Each call with the same settings returns the same one, so
+     * that its connections and its cache serve all segments.
+     */
+    synchronized KeyProvider ofPgTde(KeyProviderSettings settings, KeyCacheSettings cache) {
+        return ofPgTde.computeIfAbsent(
+                settings, unknown -> cached(settings, cache).provider());
+    }
+
     /** Returns access to the KMIP servers themselves, for code that does not only fetch keys. */
-    public KmipClients kmipClients() {
+    public synchronized KmipClients kmipClients() {
         KmipClients known = kmip;
         if (known == null) {
             known = new KmipClients(loops, files, random, environment);
@@ -105,8 +117,11 @@ public final class KeyServers implements AutoCloseable {
         return known;
     }
 
-    /** Returns the source with a cache in front, for as long as the settings say. */
-    KeySource cached(KeySource source, KeyCacheSettings settings) {
+    /** Returns the client of a KMIP or Vault server with a cache in front, for as long as the settings say. */
+    synchronized KeySource cached(KeyProviderSettings server, KeyCacheSettings settings) {
+        KeySource source = server instanceof KeyProviderSettings.InVault vault
+                ? vault(vault)
+                : kmip((KeyProviderSettings.InKmip) server);
         if (settings.isOff()) {
             return source;
         }
@@ -123,7 +138,7 @@ public final class KeyServers implements AutoCloseable {
 
     /** Overwrites the cached keys and closes the connections. The event loops belong to somebody else and stay. */
     @Override
-    public void close() {
+    public synchronized void close() {
         caches.forEach(CachingKeyProvider::close);
         if (kmip != null) {
             kmip.close();

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys;
 
+import io.tidemark.pipeline.catalog.EncryptedSegments;
 import io.tidemark.pipeline.catalog.Keyring;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
@@ -11,6 +12,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectStore;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -18,11 +20,23 @@ import reactor.core.scheduler.Scheduler;
 public final class RepositoryAccess {
     private final KeysetAccess keys;
     private final Scheduler cpu;
+    private final Supplier<EncryptedSegments> decryption;
 
     /** @param cpu decrypts and decompresses what is read from the repositories */
     public RepositoryAccess(KeysetAccess keys, Scheduler cpu) {
+        this(keys, cpu, () -> EncryptedSegments.WITHOUT_KEYS);
+    }
+
+    /** @param decryption called once for each repository that is opened */
+    public RepositoryAccess(KeysetAccess keys, Scheduler cpu, Supplier<EncryptedSegments> decryption) {
+        this.decryption = decryption;
         this.keys = keys;
         this.cpu = cpu;
+    }
+
+    /** Returns the same access for repositories with another root than the configured one. */
+    public RepositoryAccess withRoot(RootExpectation root) {
+        return new RepositoryAccess(keys.withRoot(root), cpu, decryption);
     }
 
     /**
@@ -49,7 +63,12 @@ public final class RepositoryAccess {
     private Repository repository(
             String name, Requirement requirement, ObjectStore store, RepositoryMarker marker, Keyring keyring) {
         return new Repository(
-                name, requirement, store, marker, keyring, new SealedObjects(store, marker.cluster(), keyring, cpu));
+                name,
+                requirement,
+                store,
+                marker,
+                keyring,
+                new SealedObjects(store, marker.cluster(), keyring, cpu).with(decryption.get()));
     }
 
     /**

@@ -75,9 +75,11 @@ public final class TdeProviders {
             return new FileKeyProvider(
                     provider.name(), instead == null ? path(provider, options.path()) : instead, files, dataDirectory);
         }
-        return provider.options() instanceof VaultOptions vault
-                ? servers.vault(vault(provider, vault)).provider()
-                : servers.kmip(kmip(provider, (KmipOptions) provider.options())).provider();
+        return servers.ofPgTde(
+                provider.options() instanceof VaultOptions vault
+                        ? vault(provider, vault)
+                        : kmip(provider, (KmipOptions) provider.options()),
+                keys.cache());
     }
 
     KeyProviderSettings.InVault vault(ProviderFile.Provider provider, VaultOptions options) {

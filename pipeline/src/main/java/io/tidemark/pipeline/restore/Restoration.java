@@ -13,6 +13,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.directory.DirectoryCheck;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
 import io.tidemark.pipeline.restore.directory.Moves;
+import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.directory.StoppedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -69,6 +70,7 @@ final class Restoration {
     private final Clock clock;
     private final Scheduler files;
     private final Restore.Reading reading;
+    private final OldKeys oldKeys;
     private final RestoredDirectories directories;
     private final FileRestorer restorer;
     private final FileChange.Choice plainFiles;
@@ -88,6 +90,7 @@ final class Restoration {
             @Nullable Unfinished before,
             Progress progress,
             Restore.Reading reading,
+            OldKeys oldKeys,
             Clock clock,
             Scheduler cpu,
             Scheduler files) {
@@ -104,6 +107,7 @@ final class Restoration {
         this.clock = clock;
         this.files = files;
         this.reading = reading;
+        this.oldKeys = oldKeys;
         ManifestLine.Header backup = plan.draft().backup();
         ChunkReader chunks = new ChunkReader(
                 new PackReader(plan.source().objects(), new ReadingTurns(reading.parallel())),
@@ -148,7 +152,10 @@ final class Restoration {
                     keys = made;
                     // repeated from the plan, which may be hours old: the user starts the server next
                     remarks.addAll(planned.notes());
-                    return carryOut();
+                    return (plan.start() == TargetDirectory.Start.STOPPED_CLUSTER
+                                    ? oldKeys.ofRelations(plan.places().root()).doOnNext(made::findOnDisk)
+                                    : Mono.empty())
+                            .then(Mono.defer(this::carryOut));
                 },
                 made -> Mono.fromRunnable(made::close));
     }
@@ -256,7 +263,7 @@ final class Restoration {
 
     private void makeDirectories() throws IOException {
         directories.makeSubdirectories();
-        plan.old().wal().copyTo(plan, moves);
+        plan.old().wal().copyTo(plan, moves, keys);
     }
 
     /** Finds the entries of the backup that are not written, because the old cluster's own take their place. */

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
+import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.files.ChunkReader;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.plan.OtherBackup;
@@ -63,12 +64,13 @@ import reactor.core.scheduler.Scheduler;
  * IntegrityFailed} if something is missing or damaged, with {@code KeysFailed} if a key of pg_tde cannot be had, with {@code
  * UsageError}, and with the errors of the repository.
  */
-public final class Restore {
+public final class Restore implements AutoCloseable {
     private final Clock clock;
     private final Scheduler cpu;
     private final Scheduler files;
     private final RestoreCommandLine restoreCommand;
     private final KeySources keys;
+    private final OldKeys oldKeys;
     private final Reading reading;
     private final EventLog events;
 
@@ -135,6 +137,7 @@ public final class Restore {
         this.files = files;
         this.restoreCommand = restoreCommand;
         this.keys = keys;
+        this.oldKeys = new OldKeys(keys.origins(), files);
         this.reading = reading;
         this.events = events;
     }
@@ -183,7 +186,9 @@ public final class Restore {
         return Mono.defer(() -> {
                     List<Throwable> failures = new ArrayList<>();
                     List<Mono<RestoreSource>> sources = offers.stream()
-                            .map(offer -> offer.opening().cache())
+                            .map(offer -> offer.opening()
+                                    .map(source -> source.decryptingWith(keys.origins()))
+                                    .cache())
                             .toList();
                     return Flux.fromIterable(sources)
                             .transform(inTurn(
@@ -191,6 +196,7 @@ public final class Restore {
                                                             source,
                                                             request,
                                                             keys.origins(),
+                                                            oldKeys,
                                                             system -> marks(sources, system),
                                                             files)
                                                     .draft())
@@ -313,6 +319,12 @@ public final class Restore {
 
     /** @param before as in {@link #plan(RestoreRequest, List, Unfinished)} */
     Restoration restoration(RestorePlan plan, @Nullable Unfinished before, Progress progress) {
-        return new Restoration(plan, before, progress, reading, clock, cpu, files);
+        return new Restoration(plan, before, progress, reading, oldKeys, clock, cpu, files);
+    }
+
+    /** Wipes the keys of the cluster that was replaced. The plans of this object cannot be carried out afterwards. */
+    @Override
+    public void close() {
+        oldKeys.close();
     }
 }

@@ -7,6 +7,8 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.restore.history.SpanSearch;
+import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Instant;
 import java.util.List;
@@ -88,5 +90,10 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
      */
     public Mono<Span> span(@Nullable SystemIdentifier system) {
         return new SpanSearch(this).of(system);
+    }
+
+    /** Returns the same repository, whose WAL is read with these keys where pg_tde still encrypts it. */
+    RestoreSource decryptingWith(PrincipalKeys principals) {
+        return new RestoreSource(name, store, objects.with(new SegmentDecryption(() -> principals)), pageDigests);
     }
 }

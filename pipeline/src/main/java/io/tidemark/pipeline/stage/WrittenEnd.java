@@ -22,14 +22,14 @@ public final class WrittenEnd {
                         plaintext,
                         () -> new WalReader(name, history, records -> {}),
                         (reader, buffer) -> reader.feed(buffer.nioBuffer()))
-                .map(reader -> end(reader.finish()));
+                .map(reader -> of(reader.finish()));
     }
 
     /**
      * A damaged record shows where writing has ended. If a page is damaged, nothing is known of a record that continues on it,
      * so the end of the last whole record counts.
      */
-    private static Lsn end(WalEnd end) {
+    public static Lsn of(WalEnd end) {
         return switch (end.kind()) {
             case INPUT, UNWRITTEN, RECORD_HEADER, RECORD_CRC, RECORD_PARTS -> end.at();
             case PAGE_HEADER, NOT_SUPPORTED -> end.recordsEnd();

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.tar.TarEntry;
 import io.tidemark.pipeline.stage.tar.TarStream;
@@ -36,6 +37,32 @@ public final class CaptureReader {
                 .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
                 .ofType(CatalogName.Capture.class)
                 .map(CatalogName.Capture::capture);
+    }
+
+    /** Returns the captures of all nodes. */
+    public Flux<CatalogName.Capture> all() {
+        return objects.names(system + "/tde/")
+                .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
+                .ofType(CatalogName.Capture.class);
+    }
+
+    /**
+     * Returns the files that a node had when it archived a segment; empty if it had no keys. A plain segment names no capture, but
+     * archive-push has stored one before it.
+     */
+    public Mono<TdeFiles> filesAt(Facts segment) {
+        return Mono.justOrEmpty(segment.text("node"))
+                .map(Node::new)
+                .flatMap(node -> Mono.justOrEmpty(segment.text("tdeCapture")
+                                .filter(CaptureName::isValid)
+                                .map(CaptureName::new))
+                        .switchIfEmpty(Mono.justOrEmpty(segment.text("written"))
+                                .map(UtcTime::parse)
+                                .flatMap(written -> of(node).filter(
+                                                capture -> !capture.time().isAfter(written))
+                                        .takeLast(1)
+                                        .next()))
+                        .flatMap(capture -> files(node, capture)));
     }
 
     /** Returns the captures whose internal keys are stored too, ordered by time. */

@@ -6,6 +6,9 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,32 @@ public record KeyDamage(String file, @Nullable RelFileLocator relation, Tidemark
     /** Returns the damage of an invalid range. */
     public static KeyDamage ofRanges(DamagedTdeFile damaged) {
         return of(TdeFiles.WAL_KEYS, "a range of WAL is damaged", damaged);
+    }
+
+    /** Returns the damaged records of key providers, and the lost ones that a key file names. */
+    static List<KeyDamage> ofProviders(TdeFiles files) {
+        Map<String, KeyDamage> damage = new TreeMap<>();
+        for (long owner : files.providerOwners()) {
+            String file = TdeFiles.providersName(owner);
+            files.providers(owner).stream()
+                    .flatMap(providers -> providers.faults().stream())
+                    .findFirst()
+                    .ifPresent(fault -> damage.put(file, of(file, "a key provider is damaged", fault)));
+        }
+        files.headers().forEach((keys, header) -> {
+            long owner = TdeFiles.providerOwner(header.info());
+            String file = TdeFiles.providersName(owner);
+            int id = header.info().provider();
+            // The key file of a dropped database stays, and may name a provider that was deleted afterwards.
+            if (files.providers(owner)
+                    .filter(providers -> providers.hasRecord(id))
+                    .isEmpty()) {
+                DamagedTdeFile lost =
+                        new DamagedTdeFile(0, "no record of provider " + id + ", which " + keys + " names");
+                damage.putIfAbsent(file, of(file, "a key provider is lost", lost));
+            }
+        });
+        return List.copyOf(damage.values());
     }
 
     static KeyDamage of(String file, String what, DamagedTdeFile damaged) {

@@ -88,6 +88,9 @@ public final class KeyOpening {
                 closed.put(file, new KeyDamage(file, null, why).asMissingKey());
             }
         });
+        if (scope == Scope.FULL) {
+            damage.addAll(KeyDamage.ofProviders(files));
+        }
         WalRangeTable wal = closed.containsKey(TdeFiles.WAL_KEYS)
                 ? WalRangeTable.of(List.of())
                 : files.walKeys().map(WalRangeTable::locked).orElseGet(() -> WalRangeTable.of(List.of()));

@@ -118,6 +118,28 @@ public final class TdeFiles {
         return parsed(WAL_KEYS, WalKeyFile::readUndamaged);
     }
 
+    /** Returns the key that the server has made last for its WAL; empty if it never has encrypted any. */
+    public Optional<WalKeyFile.Entry> lastWalKey() {
+        return walKeys().stream()
+                .flatMap(keys -> keys.entries().stream())
+                .filter(range -> range.kind() != WalKeyFile.Kind.INVALID)
+                .reduce((earlier, later) -> later);
+    }
+
+    /** Returns whether the server encrypts the WAL that it writes now. */
+    public boolean encryptsWal() {
+        return lastWalKey()
+                .filter(last -> last.kind() == WalKeyFile.Kind.ENCRYPTED)
+                .isPresent();
+    }
+
+    /** Returns the same files with one more, or with another content for one of them. */
+    public TdeFiles with(String name, byte[] content) {
+        Map<String, byte[]> all = new TreeMap<>(contents);
+        all.put(name, content);
+        return of(all, changed);
+    }
+
     /**
      * Returns the base IVs, in hex, of the keys that WAL is encrypted with now. If another version of the same {@code wal_keys}
      * file has these IVs, it has the same keys, even if another principal key encrypts them. Not secret.

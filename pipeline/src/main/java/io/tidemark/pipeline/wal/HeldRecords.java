@@ -35,6 +35,7 @@ final class HeldRecords implements RecordTaker {
     private @Nullable WalPageHeader heldOn;
     private @Nullable WalPageHeader reachedOn;
     private Lsn start = Lsn.INVALID;
+    private @Nullable Lsn firstOfTde;
 
     /**
      * @param found is lent each record
@@ -72,6 +73,7 @@ final class HeldRecords implements RecordTaker {
             judge(before, RecordHeader.read(header).previous());
             reachedOn = null;
         }
+        noteTde(header, recordStart);
         if (!isWanted(header)) {
             return Wish.END;
         }
@@ -126,9 +128,22 @@ final class HeldRecords implements RecordTaker {
         ByteBuffer record = ByteBuffer.allocate((int) missing + there).order(ByteOrder.LITTLE_ENDIAN);
         record.putInt(0, record.capacity());
         record.position((int) missing).put(reaching.duplicate().flip()).flip();
+        noteTde(record, began);
         if (isWanted(record) || reachingOnes.test(record)) {
             found.accept(new HeldRecord(page, began, (int) missing, record));
         }
+    }
+
+    private void noteTde(ByteBuffer header, Lsn recordStart) {
+        if (firstOfTde == null && (header.get(RESOURCE_MANAGER) & 0xff) == RmgrId.TDE.number()) {
+            firstOfTde = recordStart;
+        }
+    }
+
+    /** Returns where pg_tde's first record of any kind begins; null if there was none. */
+    @Nullable
+    Lsn firstOfTde() {
+        return firstOfTde;
     }
 
     private boolean isWanted(ByteBuffer header) {

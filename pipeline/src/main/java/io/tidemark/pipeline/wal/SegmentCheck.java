@@ -41,6 +41,7 @@ public final class SegmentCheck {
     private final List<WalRecord> tdeRecords = new ArrayList<>();
     private final List<WalRecord> parameterChanges = new ArrayList<>();
     private final @Nullable SelectiveReading reading;
+    private final HeldRecords held;
     private final RecordSequence records;
     private final NewerRecords newerRecords;
     private @Nullable WalSegmentSize segmentSize;
@@ -75,7 +76,7 @@ public final class SegmentCheck {
         this.expectedSystem = expectedSystem;
         this.timelines = new PageTimelines(history);
         this.reading = reading;
-        HeldRecords held = new HeldRecords(this::keep, SegmentCheck::isParameterChange, this::isOfInterest);
+        this.held = new HeldRecords(this::keep, SegmentCheck::isParameterChange, this::isOfInterest);
         this.records = new RecordSequence(
                 RecordSequence.Damage.IS_PASSED,
                 this::segmentEnd,
@@ -145,6 +146,7 @@ public final class SegmentCheck {
                 start.plus(size.bytes()),
                 newer ? List.of() : records.badRecords(),
                 tdeRecords,
+                held.firstOfTde(),
                 parameterChanges,
                 newer ? unreadFrom() : null);
     }

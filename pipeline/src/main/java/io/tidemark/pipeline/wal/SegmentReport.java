@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param badRecords the first few records with a wrong CRC-32C or length; replay will stop there
  * @param tdeRecords pg_tde's records about principal keys and key providers, at most {@link #MAX_TDE_RECORDS}. If a record
  *     continues in the next segment, its main data is incomplete.
+ * @param tdeFrom position of pg_tde's first record of any kind, which only a server with its library can replay; null if there
+ *     is none
  * @param parameterChanges the first few records about settings that a standby must have at least as high. If a record continues
  *     in the next segment, its main data is incomplete.
  * @param unreadFrom position of a newer server's first record in an unknown format, from which on records were not checked;
@@ -27,6 +29,7 @@ public record SegmentReport(
         Lsn end,
         List<Lsn> badRecords,
         List<WalRecord> tdeRecords,
+        @Nullable Lsn tdeFrom,
         List<WalRecord> parameterChanges,
         @Nullable Lsn unreadFrom) {
     /** If a report has so many, there may be more. */

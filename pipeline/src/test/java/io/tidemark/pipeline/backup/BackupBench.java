@@ -187,6 +187,18 @@ public final class BackupBench implements AutoCloseable {
         return put(shelf, ObjectNames.segment(shelf.system, segment), "wal", new byte[100]);
     }
 
+    /** Stores the segment as archive-push does while pg_tde's key is away. */
+    void archiveWalAsFound(Shelf shelf) {
+        WalSegmentName segment = WalSegmentName.of(TimelineId.FIRST, ServedCluster.START, FakeCluster.SEGMENT);
+        assertThat(put(
+                                shelf,
+                                ObjectNames.asFound(shelf.system, segment, new Node("db1"), "0123456789abcdef"),
+                                "wal",
+                                new byte[100])
+                        .block())
+                .isNotNull();
+    }
+
     @Override
     public void close() {
         shelves.forEach(Shelf::close);

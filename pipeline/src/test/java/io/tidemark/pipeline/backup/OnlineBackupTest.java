@@ -164,6 +164,18 @@ final class OnlineBackupTest {
     }
 
     @Test
+    void walThatIsStillEncryptedByPgTde_countsAsArrived() {
+        bench.archiveWalAsFound(shelf);
+
+        assertThat(bench.online(served, advancing(Duration.ofSeconds(20)))
+                        .run(system -> Mono.empty())
+                        .block())
+                .isNotNull();
+
+        assertThat(shelf.manifests()).hasSize(1);
+    }
+
+    @Test
     void whenItsWalArrivesLate_waitsForIt() {
         AtomicInteger asked = new AtomicInteger();
         bench.events = event -> {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
@@ -64,21 +63,6 @@ final class DeltaTest {
 
     private void control(SystemIdentifier system, int state) throws IOException {
         PresentCluster.control(target, system, state);
-    }
-
-    @Test
-    void encryptedCluster_isRefused_andLeftAlone() throws IOException {
-        try (TdeBench bench = new TdeBench(Files.createDirectory(scratch.resolve("encrypted")))) {
-            TdeOrigin origin = bench.stored(TdeSet.bundled("basic"), TdeOrigin.Keys.KEPT);
-            Files.createDirectories(bench.target().resolve("global"));
-            PresentCluster.control(bench.target(), Backups.SYSTEM, PresentCluster.IN_PRODUCTION);
-
-            assertThatThrownBy(() -> bench.plan(
-                            TdeOrigin.sources(origin.ring(), Map.of()), over(bench.target(), Lineage.SAME_CLUSTER)))
-                    .isInstanceOf(RefusedForSafety.class)
-                    .hasMessageContaining("pg_tde encrypts");
-            assertThat(bench.target().resolve("global/pg_control")).exists();
-        }
     }
 
     private void segment(long number) throws IOException {

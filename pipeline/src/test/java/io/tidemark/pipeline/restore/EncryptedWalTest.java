@@ -134,7 +134,7 @@ final class EncryptedWalTest {
                 .isInstanceOfSatisfying(
                         KeysFailed.class,
                         failed -> assertThat(failed.hint().orElseThrow()).contains("--plain-wal"))
-                .hasMessageContaining(Wal.segment(1, 6).toString());
+                .hasMessageContaining("began to encrypt its WAL after the backup");
         assertThat(String.join("\n", bench.plan(sources, TdeBench.PLAIN_WAL).lines(ZoneOffset.UTC)))
                 .contains("UNENCRYPTED");
     }

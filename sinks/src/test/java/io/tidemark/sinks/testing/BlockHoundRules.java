@@ -30,6 +30,10 @@ public final class BlockHoundRules implements BlockHoundIntegration {
                 // cancelled that runs once, but not for a periodic one. If BlockHound throws inside, the lock stays
                 // closed forever.
                 .allowBlockingCallsInside("java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove")
+                // The locks of a pool of threads, held for a few instructions while it is given a task or counts its
+                // tasks.
+                .allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor", "execute")
+                .allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor", "getTask")
                 // Netty ends TLS on the event loop, where Java waits for its own handshake task. If BlockHound throws
                 // inside,
                 // the lock stays closed forever.

@@ -125,4 +125,9 @@ public enum KeyFileVersion {
                     .array();
         }
     }
+
+    /** Returns whether a file of this version can hold keys for AES-256. pg_tde writes such files since 2.2. */
+    public boolean hasAes256() {
+        return this == TDE_4 || this == WEK_2;
+    }
 }

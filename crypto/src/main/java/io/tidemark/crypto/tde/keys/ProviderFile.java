@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,9 @@ public final class ProviderFile {
         for (int start = 0; start < content.length; start += RECORD_BYTES) {
             try {
                 requireWhole(content, start);
+                if (isHole(content, start)) {
+                    continue;
+                }
                 int id = little(content).getInt(start);
                 requireId(id, ids, start);
                 if (little(content).getInt(start + TYPE) != DELETED) {
@@ -76,6 +80,12 @@ public final class ProviderFile {
             }
         }
         return new ProviderFile(content, providers, faults);
+    }
+
+    /** Replay writes each record where its own server had it, which may be after the end of the file. pg_tde skips the zeros. */
+    private static boolean isHole(byte[] content, int start) {
+        return start > 0
+                && Arrays.equals(content, start, start + RECORD_BYTES, new byte[RECORD_BYTES], 0, RECORD_BYTES);
     }
 
     private static void requireWhole(byte[] content, int start) {
@@ -139,6 +149,23 @@ public final class ProviderFile {
         return providers.stream().filter(provider -> provider.id() == id).findFirst();
     }
 
+    /** Returns whether a record has this id, even that of a deleted provider. */
+    public boolean hasRecord(int id) {
+        return IntStream.range(0, content.length / RECORD_BYTES)
+                .anyMatch(record -> little(content).getInt(record * RECORD_BYTES) == id);
+    }
+
+    /** Returns this file with the records that a later version of it has after this one's end. */
+    public ProviderFile continuedBy(ProviderFile later) {
+        int known = content.length / RECORD_BYTES * RECORD_BYTES;
+        if (later.content.length <= known) {
+            return this;
+        }
+        byte[] longer = later.content.clone();
+        System.arraycopy(content, 0, longer, 0, known);
+        return undamaged(longer);
+    }
+
     /** Returns an id for a new global provider. No record has it, not even that of a deleted provider. */
     public int unusedGlobalId() {
         int id = -1;
@@ -158,11 +185,7 @@ public final class ProviderFile {
         for (int at = content.length; at < longer.length; at += RECORD_BYTES) {
             little(longer).putInt(at, id--);
         }
-        return parsed(longer);
-    }
-
-    private ProviderFile parsed(byte[] changed) {
-        return faults.isEmpty() ? strict(changed) : undamaged(changed);
+        return undamaged(longer);
     }
 
     /** Returns the offset of a provider's record. */
@@ -191,7 +214,7 @@ public final class ProviderFile {
         if ((little(changed).getInt(0) < 0) != (provider.id() < 0)) {
             throw new IllegalArgumentException("global and local providers in one file");
         }
-        return parsed(changed);
+        return undamaged(changed);
     }
 
     private static byte[] record(Provider provider) {

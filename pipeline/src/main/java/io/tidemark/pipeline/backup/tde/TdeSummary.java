@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.backup.tde;
 
+import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
@@ -19,7 +21,7 @@ import java.util.TreeMap;
  * @param asFound files that are stored still encrypted, at most {@link #MOST_NAMES}
  * @param asFoundCount how many files are stored still encrypted
  * @param plainWithKey files that are not encrypted although pg_tde has a key for them, so that the server reads noise
- * @param plain relations that are not encrypted on the server, without those of the catalogs
+ * @param plain the user's tables that are not encrypted on the server
  * @param principals the principal key that each key file needs, by the file's name
  * @param closed why key files could not be decrypted, by their names
  * @param faults what a person has to repair: damaged keys, unknown key files, and wrong principal keys, but not those that are
@@ -37,9 +39,22 @@ public record TdeSummary(
         List<TidemarkException> faults) {
     public static final int MOST_NAMES = 1000;
 
+    /** What a count of unencrypted files includes. */
+    public enum Counted {
+        /** The user's tables and materialized views. */
+        TABLES,
+        /** All relations with a file number of their own, because the catalogs were not read. */
+        RELATIONS
+    }
+
+    /** Returns whether a relation is counted by this file. A backup has only the initialization fork of an unlogged relation. */
+    public static boolean isFirstFile(RelationSegment relation) {
+        return relation.segment() == 0 && (relation.fork() == ForkNumber.MAIN || relation.fork() == ForkNumber.INIT);
+    }
+
     /** @param names at most {@link #MOST_NAMES} */
-    public record Files(List<String> names, long count) {
-        public static final Files NONE = new Files(List.of(), 0);
+    public record Files(List<String> names, long count, Counted counted) {
+        public static final Files NONE = new Files(List.of(), 0, Counted.TABLES);
 
         public Files {
             names = List.copyOf(names);

@@ -8,13 +8,14 @@ import io.tidemark.pipeline.backup.BackupEvent;
 import io.tidemark.pipeline.backup.BackupTarget;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.sinks.ObjectName;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,10 +107,9 @@ public final class WalArrival {
     private Mono<Void> readable(List<BackupTarget> targets, List<BackupTarget> late, Span span) {
         return Flux.fromIterable(targets)
                 .filter(target -> !late.contains(target))
-                .transform(inTurn(target -> target.objects()
-                        .facts(ObjectNames.segment(system, span.last()))
-                        // A foreign object has this name. The look by name found the true segment beside it.
-                        .onErrorResume(ForeignObject.class, e -> Mono.empty())))
+                .transform(inTurn(target -> new StoredSegments(target.objects(), system)
+                        .find(span.last())
+                        .onErrorComplete(ForeignObject.class)))
                 .then();
     }
 
@@ -201,7 +201,10 @@ public final class WalArrival {
                 }
                 return target.objects()
                         .names(ObjectNames.runPrefix(system, from))
-                        .mapNotNull(Missing::segment)
+                        .mapNotNull(name -> ObjectNames.parse(name)
+                                .map(CatalogName::original)
+                                .orElse(null))
+                        .transform(inTurn(name -> whole(name, from), 1))
                         .collect(HashSet<WalSegmentName>::new, Set::add)
                         .flatMap(present -> advance(present, progressing) ? look(progressing) : Mono.empty());
             });
@@ -220,16 +223,17 @@ public final class WalArrival {
             return through;
         }
 
-        /**
-         * Returns the segment that an object holds, under its own name or under the name that it gets beside a foreign object;
-         * null for other objects.
-         */
-        private static @Nullable WalSegmentName segment(ObjectName name) {
-            CatalogName parsed = ObjectNames.parse(name).orElse(null);
-            if (parsed instanceof CatalogName.Again again) {
-                parsed = again.original();
+        /** Emits the complete segment that an object holds, in any form. Only its metadata tells a partial encrypted one. */
+        private Mono<WalSegmentName> whole(CatalogName name, WalSegmentName from) {
+            if (name instanceof CatalogName.AsFound encrypted
+                    && encrypted.segment().compareTo(from) >= 0
+                    && encrypted.segment().compareTo(last) <= 0) {
+                return new StoredSegments(target.objects(), system)
+                        .find(encrypted.segment())
+                        .thenReturn(encrypted.segment())
+                        .onErrorComplete(Unreadable::isDamagedOrMissing);
             }
-            return parsed instanceof CatalogName.Segment segment ? segment.segment() : null;
+            return name instanceof CatalogName.Segment segment ? Mono.just(segment.segment()) : Mono.empty();
         }
     }
 }

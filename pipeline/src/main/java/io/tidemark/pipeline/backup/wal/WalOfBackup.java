@@ -7,7 +7,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.BackupTarget;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalReader;
@@ -40,8 +40,8 @@ public final class WalOfBackup {
     }
 
     /**
-     * Reads all records up to the stop. If a repository cannot deliver them, because it fails or because a segment is still
-     * encrypted, the next repository is read from the beginning.
+     * Reads all records up to the stop. If a repository cannot deliver them, because it fails or because a segment cannot
+     * be decrypted, the next repository is read from the beginning.
      *
      * @param records receives each record; the first one may have begun before the backup
      * @param isWanted asked now and then; reading ends when it returns false
@@ -64,10 +64,8 @@ public final class WalOfBackup {
         return Mono.defer(() -> {
             Reading reading = new Reading(records);
             return segments()
-                    .transform(inTurn(
-                            segment -> target.objects()
-                                    .file(ObjectNames.segment(system, segment), size.bytes(), facts -> {}),
-                            1))
+                    .transform(
+                            inTurn(segment -> new StoredSegments(target.objects(), system).content(segment, size), 1))
                     .doOnNext(reading::feed)
                     .takeUntil(buffer -> reading.isOver() || !isWanted.getAsBoolean())
                     .then(Mono.fromSupplier(() -> !isWanted.getAsBoolean() || reading.isWhole()));

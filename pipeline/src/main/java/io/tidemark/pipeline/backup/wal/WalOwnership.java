@@ -7,6 +7,7 @@ import io.tidemark.pipeline.backup.BackupTarget;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XlogData;
@@ -66,10 +67,12 @@ public final class WalOwnership {
                             .from(target, seen::take, () -> true)
                             .map(reachesStop -> reachesStop && seen.isAnothers());
                 })
-                // The segment is stored under another name beside a foreign object, or pg_tde still encrypts it.
-                // Nothing can be said then.
-                .onErrorResume(ForeignObject.class, e -> Mono.just(false))
-                .onErrorResume(ObjectMissing.class, e -> Mono.just(false))
+                // Nothing can be said of a segment that cannot be read now.
+                .onErrorReturn(
+                        why -> why instanceof ForeignObject
+                                || why instanceof ObjectMissing
+                                || why instanceof KeysFailed,
+                        false)
                 .flatMap(anothers -> anothers ? Mono.error(refused(target)) : Mono.empty());
     }
 

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.catalog.log;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -10,12 +9,14 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SecondObject;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.SegmentRecords;
@@ -27,15 +28,18 @@ import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
 import io.tidemark.sinks.ObjectMissing;
-import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -52,12 +56,10 @@ public final class ArchivedLog {
     private final SealedObjects objects;
     private final SystemIdentifier system;
     private final WalSegmentSize size;
-    /** null if all segments have their normal names */
-    private final @Nullable Function<WalSegmentName, ObjectName> nameOf;
-
+    private final StoredSegments segments;
     private final LogIndex index;
     private final Uninspected uninspected;
-    private final Map<WalSegmentName, String> unreadable = new ConcurrentHashMap<>();
+    private final NavigableMap<WalSegmentName, Throwable> unreadable = new ConcurrentSkipListMap<>();
     private final AtomicBoolean hasPassedOver = new AtomicBoolean();
 
     /** Says what a search does with a segment whose facts do not describe its records. */
@@ -67,19 +69,14 @@ public final class ArchivedLog {
     }
 
     public ArchivedLog(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(objects, system, size, null);
+        this(objects, new StoredSegments(objects, system), size);
     }
 
-    /** @param nameOf returns the object of a segment, if some segments were written more than once; otherwise null */
-    public ArchivedLog(
-            SealedObjects objects,
-            SystemIdentifier system,
-            WalSegmentSize size,
-            @Nullable Function<WalSegmentName, ObjectName> nameOf) {
+    public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size) {
         this.objects = objects;
-        this.system = system;
+        this.system = segments.system();
         this.size = size;
-        this.nameOf = nameOf;
+        this.segments = segments;
         this.index = new LogIndex(objects, system);
         this.uninspected = Uninspected.READ;
     }
@@ -88,7 +85,7 @@ public final class ArchivedLog {
         this.objects = all.objects;
         this.system = all.system;
         this.size = all.size;
-        this.nameOf = all.nameOf;
+        this.segments = all.segments;
         this.index = all.index;
         this.uninspected = uninspected;
     }
@@ -156,8 +153,8 @@ public final class ArchivedLog {
     }
 
     /**
-     * Returns the segments that may contain the answer, in the requested order. Missing segments and segments that are still
-     * encrypted by pg_tde are skipped.
+     * Returns the segments that may contain the answer, in the requested order. Missing segments are skipped. So are those that
+     * cannot be read or decrypted, and {@link #unreadable} then names them.
      *
      * @param spans of one path through the timelines, in the requested order
      */
@@ -174,7 +171,7 @@ public final class ArchivedLog {
 
     /** Returns empty if the index knows all segments of the directory, and none of them can contain the answer. */
     private Mono<KnownRun> known(LogSpan span, LogQuestion question) {
-        if (nameOf != null && !span.names(size, LogSpan.Order.OLDEST_FIRST).allMatch(this::isNormal)) {
+        if (!segments.haveFirstContents(span.names(size, LogSpan.Order.OLDEST_FIRST))) {
             return Mono.just(new KnownRun(span, Map.of()));
         }
         String run = span.first().run();
@@ -194,11 +191,7 @@ public final class ArchivedLog {
      * the normal name.
      */
     private boolean isNormal(WalSegmentName segment) {
-        return nameOf == null || nameOf.apply(segment).equals(ObjectNames.segment(system, segment));
-    }
-
-    private ObjectName objectOf(WalSegmentName segment) {
-        return nameOf == null ? ObjectNames.segment(system, segment) : nameOf.apply(segment);
+        return segments.haveFirstContents(Stream.of(segment));
     }
 
     private Flux<SegmentLog> segments(KnownRun run, LogSpan.Order order, LogQuestion question) {
@@ -222,27 +215,49 @@ public final class ArchivedLog {
     private Mono<Described> described(WalSegmentName segment, @Nullable SegmentLog known) {
         return known != null && known.facts().cut().isEmpty()
                 ? Mono.just(new Described(segment, Mono.just(known)))
-                : facts(segment)
-                        .map(facts -> new Described(segment, of(segment, facts)))
+                : segments.find(segment)
+                        .map(form -> new Described(segment, of(segment, form)))
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                         .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
     }
 
     private <T> Mono<T> passOver(WalSegmentName segment, Throwable why) {
-        return Mono.fromRunnable(() -> unreadable.put(segment, String.valueOf(why.getMessage())));
+        return Mono.fromRunnable(() -> unreadable.put(segment, why));
     }
 
     private static boolean isOneObjects(Throwable error) {
-        return Unreadable.isAboutOneObject(error) && !(error instanceof ObjectMissing);
+        return error instanceof KeysFailed || (Unreadable.isAboutOneObject(error) && !(error instanceof ObjectMissing));
     }
 
     /** Returns the segments that searches have skipped because their objects cannot be read, with the reasons. */
     public Map<WalSegmentName, String> unreadable() {
-        return Map.copyOf(unreadable);
+        Map<WalSegmentName, String> reasons = new TreeMap<>();
+        unreadable.forEach((segment, why) -> reasons.put(segment, String.valueOf(why.getMessage())));
+        return reasons;
     }
 
-    private Mono<Facts> facts(WalSegmentName segment) {
-        return SecondObject.readWithFallback(objects, objectOf(segment), objects::facts);
+    /**
+     * Returns the error for the first of these segments that a search has skipped; empty if it has skipped none. It is {@link
+     * KeysFailed} if a key of pg_tde is missing, and {@link IntegrityFailed} otherwise.
+     *
+     * @param matters why the segment is needed, as the words after its name
+     */
+    public Optional<TidemarkException> firstUnreadable(Predicate<WalSegmentName> wanted, String matters, String hint) {
+        return unreadable.entrySet().stream()
+                .filter(one -> wanted.test(one.getKey()))
+                .findFirst()
+                .map(one -> {
+                    String message = "WAL " + one.getKey() + " " + matters + " cannot be read: "
+                            + one.getValue().getMessage();
+                    return one.getValue() instanceof KeysFailed keys
+                            ? new KeysFailed(
+                                    keys.reason(),
+                                    message,
+                                    "bring back the key server, or say where the key is: cluster.<name>.tde.providers; "
+                                            + hint,
+                                    keys)
+                            : new IntegrityFailed(message, hint, one.getValue());
+                });
     }
 
     /**
@@ -250,25 +265,30 @@ public final class ArchivedLog {
      * segment is missing.
      */
     public Mono<SegmentLog> of(WalSegmentName segment) {
-        return facts(segment).flatMap(facts -> of(segment, facts));
+        return segments.find(segment).flatMap(form -> of(segment, form));
     }
 
     /** Returns the stored description of a segment; empty if it was never inspected. */
     Mono<SegmentLog> stored(WalSegmentName segment) {
-        return facts(segment)
+        return segments.find(segment)
+                .map(StoredSegments.Form::facts)
                 .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts))
                         .switchIfEmpty(Mono.defer(() -> index.segment(segment)))
                         .map(found -> new SegmentLog(segment, archived(segment, facts), found)));
     }
 
-    private Mono<SegmentLog> of(WalSegmentName segment, Facts facts) {
+    private Mono<SegmentLog> of(WalSegmentName segment, StoredSegments.Form form) {
+        Facts facts = form.facts();
+        // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
+        // segments.
+        boolean indexed = isNormal(segment) && !form.isEncrypted();
         Instant archived = archived(segment, facts);
         return Mono.justOrEmpty(LogFactsField.of(facts))
-                .switchIfEmpty(Mono.defer(() -> isNormal(segment) ? index.segment(segment) : Mono.empty()))
+                .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
                 .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ ? inspected(segment) : passedOver())
                         .map(found -> new SegmentLog(segment, archived, found))
-                        .delayUntil(found -> isNormal(segment) ? index.keep(found) : Mono.empty()));
+                        .delayUntil(found -> indexed ? index.keep(found) : Mono.empty()));
     }
 
     /**
@@ -283,12 +303,7 @@ public final class ArchivedLog {
     /** @param movedCatalogs as for {@link WalReader} */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SegmentRecords(segment, size, TimelineHistory.assumed(segment.timeline()), WalReader.MAIN_DATA_BYTES)
-                .read(
-                        file(segment)
-                                .concatWith(file(segment.next(size))
-                                        .onErrorResume(ObjectMissing.class, missing -> Flux.empty())),
-                        records,
-                        movedCatalogs);
+                .read(segments.contentWithNext(segment, size), records, movedCatalogs);
     }
 
     private Mono<LogFacts> passedOver() {
@@ -306,18 +321,10 @@ public final class ArchivedLog {
                     TimelineHistory.assumed(segment.timeline()),
                     0,
                     inspector));
-            return Buffers.drained(file(segment).transform(check::apply))
+            return Buffers.drained(segments.content(segment, size).transform(check::apply))
                     .then(check.report())
                     .map(report -> inspector.facts(report.badRecords()));
         });
-    }
-
-    private Flux<ByteBuf> file(WalSegmentName segment) {
-        return SecondObject.readWithFallback(
-                        objects,
-                        objectOf(segment),
-                        found -> objects.facts(found).thenReturn(found))
-                .flatMapMany(found -> objects.file(found, size.bytes(), facts -> {}));
     }
 
     private static Instant archived(WalSegmentName segment, Facts facts) {

@@ -34,7 +34,7 @@ final class TimelineSpans {
         this.wal = ObjectNames.walPrefix(system);
     }
 
-    /** Returns a span for each timeline that has segments under their normal names, the lowest timeline first. */
+    /** Returns a span for each timeline that has segments in any form, the lowest timeline first. */
     Flux<LogSpan> spans() {
         return first("")
                 // Skip the timeline: '0' sorts after the '.' of its history file and the '/' of its directory.
@@ -69,7 +69,8 @@ final class TimelineSpans {
 
     private @org.jspecify.annotations.Nullable WalSegmentName segment(ObjectName name) {
         return ObjectNames.parse(name)
-                .filter(parsed -> parsed.kind() == CatalogName.Kind.SEGMENT)
+                .filter(parsed -> parsed.original().kind() == CatalogName.Kind.SEGMENT
+                        || parsed.original().kind() == CatalogName.Kind.AS_FOUND)
                 .map(CatalogName::walSegment)
                 .filter(segment -> segment.fits(size))
                 .orElse(null);

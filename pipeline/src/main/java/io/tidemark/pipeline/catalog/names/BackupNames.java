@@ -36,13 +36,13 @@ import reactor.core.scheduler.Scheduler;
  * that was renamed during the backup may have either name there, so the caller also needs the log from the beginning of the
  * backup.
  */
-final class BackupNames {
+public final class BackupNames {
     /**
      * Relations with lower OIDs are PostgreSQL's own.
      *
      * <p>Source: PostgreSQL 17, access/transam.h.
      */
-    static final long FIRST_OF_USERS = 16_384;
+    public static final long FIRST_OF_USERS = 16_384;
 
     private static final int DATABASES_AT_ONCE = 4;
     private static final String GLOBAL = "global";
@@ -56,7 +56,7 @@ final class BackupNames {
     /** By path: the relation maps, and the files that the three catalogs have in almost every database. */
     private final TreeMap<String, StoredFile> files = new TreeMap<>();
 
-    BackupNames(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
+    public BackupNames(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
         this.objects = objects;
         this.system = system;
         this.backup = backup;
@@ -64,7 +64,7 @@ final class BackupNames {
     }
 
     /** Returns the names. For one subscription. Fails with the store's errors, and if the backup is damaged. */
-    Mono<List<CatalogChange>> read() {
+    public Mono<List<CatalogChange>> read() {
         return look(Pattern.compile(".*/(?:" + Pattern.quote(NamingCatalog.MAP) + "|(?:1259|1262|2615)(?:\\.[0-9]+)?)"))
                 .then(Mono.defer(() -> {
                     StoredText text = new StoredText(

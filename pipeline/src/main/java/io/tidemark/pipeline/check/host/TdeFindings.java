@@ -100,7 +100,9 @@ final class TdeFindings {
                                 .concatWith(Mono.fromCallable(() -> missing(dataDirectory, found))
                                         .subscribeOn(files)
                                         .flatMap(Mono::justOrEmpty))
-                                .concatWith(inMemory(dataDirectory)))),
+                                .concatWith(inMemory(dataDirectory))
+                                .concatWith(Mono.fromCallable(() -> RewoundNode.finding(NAME, dataDirectory))
+                                        .subscribeOn(files)))),
                 Mono.fromCallable(this::leftovers).subscribeOn(files).flatMapIterable(findings -> findings));
     }
 
@@ -216,9 +218,11 @@ final class TdeFindings {
         opened.damage()
                 .forEach(damage -> findings.add(Finding.failed(
                         NAME,
-                        damage.file().equals(TdeFiles.WAL_KEYS)
-                                ? "WAL whose keys cannot be read is archived still encrypted and not verified: "
-                                : "relations whose keys cannot be read are backed up still encrypted and not verified: ",
+                        damage.file().endsWith("_providers")
+                                ? "the keys at a damaged provider cannot be fetched: "
+                                : damage.file().equals(TdeFiles.WAL_KEYS)
+                                        ? "WAL whose keys cannot be read is archived still encrypted and not verified: "
+                                        : "relations whose keys cannot be read are backed up still encrypted and not verified: ",
                         damage.why())));
         Map<String, PrincipalKeyUse> principals = new TreeMap<>(opened.principals());
         principals.forEach((file, key) -> {

@@ -71,8 +71,11 @@ final class EncryptionReport {
      */
     private static void plain(TdeSummary.Files plain, List<String> lines) {
         if (plain.count() > 0) {
-            lines.add("  not encrypted " + plain.count() + " relations on the server, "
-                    + Printable.of(plain.names().get(0)) + " first; --json lists them");
+            lines.add("  not encrypted " + plain.count()
+                    + (plain.counted() == TdeSummary.Counted.TABLES
+                            ? plain.count() == 1 ? " table" : " tables"
+                            : " relations (indexes and rewritten catalogs included)")
+                    + " on the server, " + Printable.of(plain.names().get(0)) + " first; --json lists them");
         }
     }
 

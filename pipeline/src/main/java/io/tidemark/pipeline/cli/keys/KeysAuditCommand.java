@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
         name = "audit",
         description =
                 "Which of pg_tde's principal keys the backups and the WAL in the repositories depend on. With a key, what"
-                        + " would become unreadable without it, in all configured clusters: exit code 0 if nothing here"
+                        + " could not be restored as usual without it, in all configured clusters: exit code 0 if nothing here"
                         + " needs the key, 8 if something does. No key server is asked, and nothing is changed.",
         footer = {
             "tidemark keys audit",

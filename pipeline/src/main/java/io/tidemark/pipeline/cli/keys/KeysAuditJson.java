@@ -123,6 +123,13 @@ public final class KeysAuditJson {
         json.add(
                 "backups",
                 all(destruction.backups(), backup -> text(backup.label().value())));
+        json.add(
+                "unreadableBackups",
+                all(
+                        destruction.backups().stream()
+                                .filter(destruction::loses)
+                                .toList(),
+                        backup -> text(backup.label().value())));
         json.add("wal", all(destruction.wal(), KeysAuditJson::of));
         json.add("inUse", all(destruction.servers(), server -> {
             JsonObject one = new JsonObject();

@@ -23,6 +23,8 @@ public final class KeysAuditText {
     private static final String NEVERTHELESS =
             "but do not destroy one without need: servers, standbys, and restores with the origin's own keys ask for it";
 
+    private static final String ERASURE =
+            "to make a repository unreadable, destroy every key that `tidemark keys status` lists for it, and its recovery key";
     private static final int SHOWN = 20;
 
     private final List<KeysAuditCommand.Look> looks;
@@ -38,6 +40,7 @@ public final class KeysAuditText {
         List<String> lines = new ArrayList<>(List.of(first()));
         if (hasKeys()) {
             lines.add(NEVERTHELESS);
+            lines.add(ERASURE);
         }
         for (KeysAuditCommand.Look look : looks) {
             lines.add("");
@@ -70,14 +73,15 @@ public final class KeysAuditText {
         List<AuditedSystem> systems =
                 looks.stream().flatMap(look -> look.systems().stream()).toList();
         if (systems.stream().anyMatch(AuditedSystem::needsPrincipalKeys)) {
-            return "destroying a principal key makes unreadable what NEEDS it: its internal keys are not kept here";
+            return "destroying a principal key does NOT make backups unreadable, except for what is still encrypted by pg_tde (as found);"
+                    + " but an ordinary restore fails if it NEEDS the key";
         }
         if (looks.stream().anyMatch(look -> look.failure() != null)
                 || systems.stream().anyMatch(system -> !system.doubts().isEmpty())) {
             return "not everything could be read: what depends on pg_tde's principal keys is NOT KNOWN";
         }
         return hasKeys()
-                ? "destroying a principal key does NOT make backups unreadable: pg_tde's internal keys are sealed here"
+                ? "destroying a principal key does NOT make backups unreadable: the repository key alone reads them"
                 : "nothing here was encrypted by pg_tde";
     }
 
@@ -169,7 +173,15 @@ public final class KeysAuditText {
 
     private static void add(List<String> lines, Destruction destruction) {
         destruction.keys().forEach(key -> lines.add("    key       " + described(key)));
-        destruction.backups().forEach(backup -> lines.add("    DIES      backup " + backup.label()));
+        destruction
+                .backups()
+                .forEach(backup -> lines.add(
+                        destruction.loses(backup)
+                                ? "    DIES      backup " + backup.label()
+                                        + ": a part of it, or of its WAL, is still encrypted by pg_tde"
+                                : "    NEEDED    by backup " + backup.label()
+                                        + ": its rows stay readable, but it could be restored only with"
+                                        + " --principal-key and --new-internal-keys"));
         destruction
                 .wal()
                 .forEach(stretch -> lines.add("    DIES      WAL " + range(stretch)

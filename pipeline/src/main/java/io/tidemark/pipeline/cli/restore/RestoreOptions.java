@@ -10,7 +10,6 @@ import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.branch.BranchName;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -148,18 +147,8 @@ final class RestoreOptions {
                     + " The plan prints the names.")
     List<String> branches = List.of();
 
-    @Option(
-            names = "--principal-key",
-            paramLabel = "PROVIDER:NAME",
-            description =
-                    "Wrap pg_tde's keys anew under this principal key, of a provider in keys.provider; data stays as it is.")
-    @Nullable
-    String principalKey;
-
-    @Option(
-            names = "--plain-wal",
-            description = "Do without the server's principal key: WAL that is replayed lies unencrypted on the disk.")
-    boolean plainWal;
+    @Mixin
+    KeyOptions keys = new KeyOptions();
 
     /**
      * @param times reads points in time; a time without a zone is in the zone of this host
@@ -193,9 +182,7 @@ final class RestoreOptions {
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
                 locations(workingDirectory),
                 branches.stream().map(BranchName::parse).toList(),
-                new KeyChoice(
-                        principalKey == null ? null : KeyChoice.Named.parse(principalKey),
-                        plainWal ? KeyChoice.Wal.PLAIN : KeyChoice.Wal.AS_ON_ORIGIN),
+                keys.choice(),
                 onto(),
                 databases,
                 follow(),

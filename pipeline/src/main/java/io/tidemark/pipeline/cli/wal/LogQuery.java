@@ -64,7 +64,7 @@ sealed interface LogQuery {
 
     record AroundTime(Instant time, int count) implements LogQuery {
         private static final String BROKEN =
-                "WAL from around that time is missing or still encrypted by pg_tde, so there may have been more commits:"
+                "WAL from around that time is missing or cannot be read, so there may have been more commits:"
                         + " `tidemark wal gaps` lists it.";
 
         @Override

@@ -52,8 +52,7 @@ public final class WalFindText {
         out.println(reach());
         answer.found().notes().forEach(out::println);
         if (answer.found().isNothing()) {
-            out.println(
-                    "WAL that is missing, or still encrypted by pg_tde, was not searched: `tidemark wal gaps` lists it.");
+            out.println("WAL that is missing was not searched: `tidemark wal gaps` lists it.");
         }
         answer.reach()
                 .unreadable()

@@ -85,9 +85,9 @@ public final class Settings {
                     new Choice.Word<>("false", TdeSettings.InternalKeys.LEFT_OUT))),
             "true",
             Disclosure.OPEN,
-            "Whether the repository also stores pg_tde's internal keys, sealed. `true`: backups can be restored even if the principal key"
-                    + " is lost; therefore destroying the principal key does not make them unreadable. `false`: backups need the principal key, and"
-                    + " destroying it makes them unreadable.",
+            "Whether the repository also stores pg_tde's internal keys, encrypted. `true`: a restore can give each relation its old key even"
+                    + " if the principal key is lost. `false`: that needs the principal key. In both cases the repository key alone reads every"
+                    + " row, so destroying a principal key does not make backups unreadable.",
             "true");
 
     public static final Setting<ZoneId> TIME_ZONE = new Setting<>(
@@ -194,8 +194,8 @@ public final class Settings {
             new SettingType.Time("0s", "1d"),
             "5m",
             Disclosure.OPEN,
-            "How long a command keeps a key of a key server (KMIP, Vault) in memory, so that it asks the server only once even if it opens"
-                    + " several repositories. A key that is in use is fetched again before this time has passed. 0s: the server is asked each time.",
+            "How long a command or the daemon keeps a key of a key server (KMIP, Vault) in memory, so that it asks the server only once."
+                    + " This includes pg_tde's principal keys. A key that is in use is fetched again before this time has passed. 0s: the server is asked each time.",
             "15m");
 
     public static final Setting<Duration> CACHE_STALE_FOR = new Setting<>(

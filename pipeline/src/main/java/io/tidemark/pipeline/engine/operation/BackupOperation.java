@@ -22,20 +22,16 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.ProductVersion;
-import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.keys.TdeProviders;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
-import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -230,7 +226,9 @@ public final class BackupOperation {
                 wish.kind(),
                 new BackupParts.Claim(claim, wish.slot(), wish.rivals()),
                 opened.get(0).derivations()::pages,
-                tde(),
+                new TdeAccess(
+                        directory -> site.principalKeys(cluster, directory),
+                        cluster.tde().internalKeys()),
                 settings(),
                 site.clock(),
                 site.random(),
@@ -238,19 +236,6 @@ public final class BackupOperation {
                 site.files(),
                 site.events(),
                 progress);
-    }
-
-    /** With {@code tde.state: off}, no principal key is asked for, and encrypted data stays encrypted. */
-    private TdeAccess tde() {
-        TdeSettings tde = cluster.tde();
-        PrincipalKeys none = new PrincipalKeys(provider -> {
-            throw new KeysFailed("pg_tde's keys are not asked for", "cluster." + cluster.name() + ".tde.state is off");
-        });
-        return new TdeAccess(
-                directory -> tde.state() == TdeSettings.State.OFF
-                        ? none
-                        : site.principalKeys(TdeProviders.StandIns.of(tde.providers()), directory),
-                tde.internalKeys());
     }
 
     private BackupSettings settings() {

@@ -6,13 +6,14 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.TurningPointSearch;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.keys.TdeProviders;
@@ -25,6 +26,7 @@ import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -97,29 +99,33 @@ public final class RestoreOperation {
     public <T> Mono<T> opened(Request request, Function<Ready, Mono<T>> work) {
         return Mono.using(
                 ArrayList<Repository>::new,
-                opened -> Mono.defer(() -> work.apply(ready(request, opened))),
+                opened -> Mono.using(() -> ready(request, opened), work, ready -> ready.restore.close()),
                 opened -> opened.forEach(Repository::close));
     }
 
     /**
-     * Finds the last moment before a statement, in the first repository that contains the statement.
+     * Finds the last moment before a statement, in the first repository that contains the statement. An optional repository may
+     * lack the newest one, so it is asked only if the required ones were searched and do not have any.
      *
      * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
      *     with that of the first one
      */
     public Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement) {
+        List<RepositorySettings> repositories = site.configuration().repositories(request.repositories()).stream()
+                .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
+                .toList();
+        boolean hasRequired = repositories.get(0).requirement() == Requirement.REQUIRED;
         List<Throwable> failures = new ArrayList<>();
-        return Flux.fromIterable(site.configuration().repositories(request.repositories()))
+        return Flux.fromIterable(repositories)
                 .transform(inTurn(
-                        settings -> Mono.usingWhen(
-                                        opening(request, settings),
-                                        opened ->
-                                                TurningPointSearch.find(opened, request.asked(), statement, site.cpu()),
-                                        opened -> Mono.fromRunnable(opened::close))
-                                .onErrorResume(failure -> !(failure instanceof BranchUndecided), failure -> {
-                                    failures.add(failure);
-                                    return Mono.empty();
-                                }),
+                        settings -> hasRequired
+                                        && settings.requirement() != Requirement.REQUIRED
+                                        && failures.stream().noneMatch(RefusedForSafety.class::isInstance)
+                                ? Mono.error(mayLag(settings, failures.get(0)))
+                                : turningPoint(request, statement, settings)
+                                        .onErrorResume(
+                                                failure -> !(failure instanceof BranchUndecided),
+                                                failure -> Mono.fromRunnable(() -> failures.add(failure))),
                         1))
                 .next()
                 .switchIfEmpty(Mono.error(() -> failures.stream()
@@ -127,6 +133,23 @@ public final class RestoreOperation {
                         .findFirst()
                         .orElseGet(() -> failures.get(0))))
                 .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
+    }
+
+    private Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement, RepositorySettings settings) {
+        return Mono.usingWhen(
+                opening(request, settings),
+                opened -> TurningPointSearch.find(opened, request.asked(), statement, site.cpu()),
+                opened -> Mono.fromRunnable(opened::close));
+    }
+
+    private static RefusedForSafety mayLag(RepositorySettings optional, Throwable why) {
+        return new RefusedForSafety(
+                "repository \"" + optional.name()
+                        + "\" is optional and may lack the newest statement of this kind, and no required"
+                        + " repository can be searched: " + why.getMessage(),
+                "bring that repository back, or search what this one has: --repository "
+                        + ShellWord.of(optional.name()),
+                why);
     }
 
     private Ready ready(Request request, List<Repository> opened) {
@@ -195,9 +218,9 @@ public final class RestoreOperation {
     }
 
     private Mono<Repository> opening(Request request, RepositorySettings settings) {
-        KeysetAccess keysets = site.keysets(cluster);
+        RepositoryAccess access = site.repositories(cluster);
         RootExpectation root = request.root();
-        return new RepositoryAccess(root == null ? keysets : keysets.withRoot(root), site.cpu())
+        return (root == null ? access : access.withRoot(root))
                 .open(settings.name(), settings.requirement(), site.store(cluster, settings));
     }
 }

@@ -17,12 +17,15 @@ import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.stage.WrittenEnd;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.TdeFiles.Scope;
+import io.tidemark.pipeline.tde.UnwrittenPages;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -36,6 +39,8 @@ import reactor.core.scheduler.Scheduler;
  * ranges begin. So the plain WAL is checked, page by page and record by record, before anything is written.
  */
 public final class WalConversion {
+    private static final int PAGE_BYTES = 8192;
+
     private final KeyDirectory keys;
     private final Scheduler files;
 
@@ -132,7 +137,45 @@ public final class WalConversion {
         Flux<ByteBuf> plain =
                 written(segment, cipher, cipher.open(bytes)).flatMapMany(upToThere -> upToThere.open(bytes));
         return to.write(checked(segment, plain, judge)
-                .onErrorMap(IntegrityFailed.class, failed -> found == Coverage.ENCRYPTED ? opened(failed) : failed));
+                .onErrorResume(
+                        IntegrityFailed.class,
+                        failed -> unfinished(segment, ranges, size, cipher.open(bytes))
+                                .defaultIfEmpty(found == Coverage.ENCRYPTED ? opened(failed) : failed)
+                                .flatMap(Mono::error)));
+    }
+
+    /** Emits the error for a segment that is sound as far as the server has written it, and has nothing after that. */
+    private Mono<IntegrityFailed> unfinished(
+            Segment segment, WalRangeTable ranges, WalSegmentSize size, Flux<ByteBuf> plain) {
+        WalSegmentName name = segment.segment();
+        return WrittenEnd.of(name, history(segment), plain)
+                .filter(end -> segment.extent() == Extent.WHOLE && end.isAfter(name.start(size)))
+                .publishOn(files)
+                .filterWhen(end -> Mono.fromCallable(() -> isUnwrittenAfter(segment, ranges, size, end)))
+                .map(end -> new IntegrityFailed(
+                        name + " is not finished: the server has written it up to " + end
+                                + ", and the keys fit that part",
+                        "--name " + name + ".partial decrypts what is there"))
+                .onErrorComplete(IntegrityFailed.class);
+    }
+
+    private static boolean isUnwrittenAfter(Segment segment, WalRangeTable ranges, WalSegmentSize size, Lsn end)
+            throws IOException {
+        long next = end.plus(PAGE_BYTES - 1)
+                .alignedDown(PAGE_BYTES)
+                .distanceFrom(segment.segment().start(size));
+        ByteBuffer page = ByteBuffer.allocate(UnwrittenPages.BYTES);
+        try (FileChannel file = FileChannel.open(segment.file());
+                UnwrittenPages pages = new UnwrittenPages(ranges, size)) {
+            // The first page after the end shows lost keys, and the last page shows damage in the middle.
+            for (long offset : new long[] {next, size.bytes() - PAGE_BYTES}) {
+                if (file.read(page.clear(), offset) < page.capacity()
+                        || !pages.isUnwritten(segment.segment(), offset, page.flip())) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     /**

@@ -104,7 +104,21 @@ public final class TurningPointSearch {
                                 .map(position -> new TurningPoint.Other(removed, position)),
                         1))
                 .collectList()
+                .delayUntil(found -> requireNoneSkipped(statement, found))
                 .flatMap(found -> found.isEmpty() ? nothing(statement) : turningPoint(found));
+    }
+
+    /** Fails if a segment that could not be read may hold a later statement of the same kind, or the only one. */
+    private Mono<Void> requireNoneSkipped(UndoneStatement statement, List<TurningPoint.Other> found) {
+        Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
+        return Mono.justOrEmpty(log.firstUnreadable(
+                        segment -> segment.end(log.segmentSize()).isAfter(newest),
+                        "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
+                        found.isEmpty()
+                                ? "--time or --lsn restores to a point in the WAL before it"
+                                : "--lsn " + newest
+                                        + " --exclusive restores to just before the last one that was found"))
+                .flatMap(Mono::error);
     }
 
     private Mono<TurningPoint> turningPoint(List<TurningPoint.Other> found) {

@@ -34,7 +34,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Finds events in the archived WAL of one cluster to which a restore can go. It searches all timelines, and reports an event
- * once if two timelines share it. Missing segments, and segments under pg_tde's encryption, are skipped. So an empty result
+ * once if two timelines share it. Missing segments are skipped, and so are those
+ * that cannot be read or decrypted, which {@link Reach} names. So an empty result
  * does not prove that nothing happened.
  */
 public final class LogSearch {
@@ -55,7 +56,7 @@ public final class LogSearch {
      *
      * @param from when the first transaction ended; null if none did
      * @param to when the last transaction ended; null if none did
-     * @param unreadable segments that searches have skipped because their objects are damaged, each with the reason
+     * @param unreadable segments that searches have skipped because they are damaged or their key is missing, each with the reason
      */
     public record Reach(
             SystemIdentifier system,

@@ -117,8 +117,8 @@ public record AuditedSystem(
      * @param first the first segment that makes the backup consistent; null, like {@code last}, if the backup contains this WAL
      *     itself
      * @param captures by name; of {@code node}
-     * @param principals the keys that its captures name. A restore with the origin's own keys needs them
-     * @param needs the principal keys without which some of its files cannot be read
+     * @param principals the keys that its newest captures name. A restore with the origin's own keys needs them
+     * @param needs the principal keys without which some of its files cannot get their internal keys back
      * @param opened number of encrypted files that are stored in plain inside the seal; -1 if the files were not read
      * @param asFound number of files that are stored as pg_tde has encrypted them; -1 if the files were not read
      */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The consequences for one system if a principal key is destroyed in its KMS.
  *
  * @param keys the keys with this name; several if a name was used again
- * @param backups that could not be read any more
+ * @param backups that could not be restored with their own internal keys any more; see {@link #loses}
  * @param wal that could not be read any more. If another key opens it, too, this is true only if that one is gone; nobody asks
  *     the KMS for it
  * @param servers that use the key, as far as the repository shows
@@ -85,12 +85,17 @@ public record Destruction(
                         : system.changes().get(system.changes().size() - 1));
     }
 
+    /** Returns whether rows of one of {@link #backups} become unreadable. All others are stored decrypted from pg_tde. */
+    public boolean loses(Backup backup) {
+        return backup.asFound() != 0 || wal.stream().anyMatch(backup::replays);
+    }
+
     /** Returns whether anything here names the key. */
     public boolean isKnown() {
         return !keys.isEmpty() || !servers.isEmpty() || !restores.isEmpty();
     }
 
-    /** Returns whether everything stored can still be read without the key, and no server is known to use it. */
+    /** Returns whether everything stored can still be restored as usual without the key, and no server is known to use it. */
     public boolean isSafe() {
         return backups.isEmpty() && wal.isEmpty() && servers.isEmpty();
     }

@@ -1,19 +1,24 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +31,9 @@ final class ManifestKeys {
     private final List<ManifestLine.Capture> captures = new ArrayList<>();
     /** The captures and key files from which the decrypted files have their keys. */
     private final Set<Source> sources = new LinkedHashSet<>();
+    /** The relations whose keys are in an older capture that lacks its internal keys, unless a newer one is known to have them. */
+    private final Map<RelFileLocator, Source> onlyOlder = new HashMap<>();
+
     /** Key files that may have the keys of files that are stored as found, in any of the captures. */
     private final Set<String> wanted = new TreeSet<>();
 
@@ -73,13 +81,33 @@ final class ManifestKeys {
             case OPENED -> {
                 opened++;
                 if (file.tdeKey() != null) {
-                    sources.add(new Source(file.tdeKey(), keys));
+                    Source source = new Source(file.tdeKey(), keys);
+                    RelationSegment relation = file.relation();
+                    sources.add(source);
+                    if (relation != null && isLocked(source) && !source.equals(newest(keys))) {
+                        onlyOlder.put(relation.locator(), source);
+                    }
                 }
             }
             case AS_FOUND -> {
                 asFound++;
                 wanted.add(keys);
             }
+        }
+    }
+
+    /** Returns the newest capture, if {@link #findIn} must see its files to tell which keys the backup needs. */
+    Optional<ManifestLine.Capture> toLookInto() {
+        return onlyOlder.isEmpty() ? Optional.empty() : Optional.of(captures.get(captures.size() - 1));
+    }
+
+    /** A restore takes a relation's key from the newest capture that has it, wrapped with the principal key of that time. */
+    void findIn(TdeFiles newest) {
+        for (long database : newest.databases()) {
+            newest.relationKeys(database).stream()
+                    .flatMap(file -> file.entries().stream())
+                    .forEach(entry ->
+                            onlyOlder.remove(new RelFileLocator(entry.tablespace(), database, entry.relation())));
         }
     }
 
@@ -122,31 +150,59 @@ final class ManifestKeys {
                 .orElse(null);
     }
 
+    /**
+     * An incremental backup also names captures of earlier backups, for the files that have not changed. Their principal keys may
+     * be retired. The restored server gets only the newest version of each key file.
+     */
     private List<PrincipalKeyUse> principals() {
         return captures.stream()
-                .flatMap(line -> captured.sound(line.node(), line.capture()).stream())
-                .flatMap(capture -> capture.principals().values().stream())
+                .flatMap(line -> capture(line).stream())
+                .flatMap(capture -> capture.principals().keySet().stream())
+                .distinct()
+                .flatMap(file -> principal(newest(file)))
                 .distinct()
                 .toList();
     }
 
     private List<PrincipalKeyUse> needs(boolean stopped) {
-        Set<PrincipalKeyUse> needs = new LinkedHashSet<>();
-        for (ManifestLine.Capture line : captures) {
-            Capture capture = captured.sound(line.node(), line.capture()).orElse(null);
-            if (capture == null) {
-                continue;
-            }
-            for (String file : capture.locked()) {
-                boolean used = depth == Depth.HEAD
-                        // If the server was running, its WAL is not part of the backup's files.
-                        ? stopped || !file.equals(TdeFiles.WAL_KEYS)
-                        : wanted.contains(file) || sources.contains(new Source(line, file));
-                if (used) {
-                    needs.add(capture.principals().get(file));
-                }
-            }
+        Set<String> files = new TreeSet<>(wanted);
+        if (depth == Depth.HEAD) {
+            captures.stream()
+                    .flatMap(line -> capture(line).stream())
+                    .forEach(capture -> files.addAll(capture.locked()));
+            // If the server was running, its WAL is not part of the backup's files.
+            files.removeIf(file -> !stopped && file.equals(TdeFiles.WAL_KEYS));
         }
-        return List.copyOf(needs);
+        sources.stream().filter(this::isLocked).forEach(source -> files.add(source.file()));
+        return Stream.concat(files.stream().map(this::newest).filter(this::isLocked), onlyOlder.values().stream())
+                .flatMap(this::principal)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the newest capture that has a key file; the last one if none has it. */
+    private Source newest(String file) {
+        return new Source(
+                captures.stream()
+                        .filter(line -> capture(line)
+                                .filter(capture -> capture.principals().containsKey(file))
+                                .isPresent())
+                        .reduce((older, newer) -> newer)
+                        .orElseGet(() -> captures.get(captures.size() - 1)),
+                file);
+    }
+
+    private boolean isLocked(Source source) {
+        return capture(source.capture())
+                .filter(capture -> capture.locked().contains(source.file()))
+                .isPresent();
+    }
+
+    private Stream<PrincipalKeyUse> principal(Source source) {
+        return capture(source.capture()).map(capture -> capture.principals().get(source.file())).stream();
+    }
+
+    private Optional<Capture> capture(ManifestLine.Capture line) {
+        return captured.sound(line.node(), line.capture());
     }
 }

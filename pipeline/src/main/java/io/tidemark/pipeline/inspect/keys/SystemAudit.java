@@ -11,6 +11,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.ManifestKeys.Depth;
 import io.tidemark.pipeline.inspect.keys.WalReading.Extent;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,11 @@ final class SystemAudit {
                     return ManifestReader.lines(repository.objects().file(name), name + " in " + repository)
                             .takeUntil(keys::isEnough)
                             .doOnNext(keys::add)
+                            .then(Mono.fromSupplier(keys::toLookInto))
+                            .flatMap(Mono::justOrEmpty)
+                            .flatMap(newest -> new CaptureReader(repository.objects(), system)
+                                    .files(newest.node(), newest.capture()))
+                            .doOnNext(keys::findIn)
                             .then(Mono.fromSupplier(
                                     () -> new ManifestFinding(keys.result().orElse(null), keys.doubt())));
                 })

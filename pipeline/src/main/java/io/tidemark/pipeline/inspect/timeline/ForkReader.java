@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.wal.TimelineHistory.Ancestor;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -28,7 +29,7 @@ record ForkReader(ArchivedLog log, ReplayableWal replayable, TimelineId timeline
         return Mono.justOrEmpty(replayable.begin(timeline))
                 .flatMap(log::of)
                 .flatMap(segment -> shared(segment).map(shared -> fork(segment, shared)))
-                .onErrorResume(ObjectMissing.class, asFound -> Mono.empty());
+                .onErrorComplete(why -> why instanceof ObjectMissing || why instanceof KeysFailed);
     }
 
     private Fork fork(SegmentLog segment, Optional<Instant> shared) {

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -217,7 +218,9 @@ final class SystemReader {
     }
 
     private Mono<Instant> archived(WalSegmentName segment) {
-        return log.of(segment).map(SegmentLog::archived).onErrorResume(ObjectMissing.class, asFound -> Mono.empty());
+        return log.of(segment)
+                .map(SegmentLog::archived)
+                .onErrorComplete(why -> why instanceof ObjectMissing || why instanceof KeysFailed);
     }
 
     private static boolean isOneObjects(Throwable why) {

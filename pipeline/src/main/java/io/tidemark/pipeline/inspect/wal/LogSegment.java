@@ -5,9 +5,8 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -49,7 +48,7 @@ public final class LogSegment {
      * several clusters, for example after pg_upgrade. Then the newest cluster that has a segment of this name is used.
      *
      * @param wanted the cluster's system identifier; null to look in all clusters
-     * @return fails with {@link KeysFailed} if the segment is stored as pg_tde encrypted it
+     * @return a segment whose reading fails with {@link KeysFailed} if pg_tde still encrypts it and its key is not available
      */
     public static Mono<LogSegment> in(Repository repository, @Nullable SystemIdentifier wanted, WalSegmentName name) {
         return Systems.of(repository.store())
@@ -60,35 +59,15 @@ public final class LogSegment {
     }
 
     private static Mono<LogSegment> ofSystem(Repository repository, SystemIdentifier system, WalSegmentName name) {
-        SealedObjects objects = repository.objects();
-        return objects.facts(ObjectNames.segment(system, name))
-                .map(facts -> {
-                    WalSegmentSize size = facts.segmentSize(name.toString());
-                    return new LogSegment(
-                            name,
-                            size,
-                            name + " of system " + system + " in " + repository,
-                            file(objects, system, name, size)
-                                    .concatWith(file(objects, system, name.next(size), size)
-                                            .onErrorResume(ObjectMissing.class, none -> Flux.empty())));
-                })
-                .onErrorResume(ObjectMissing.class, none -> requireNoneClosed(repository, system, name));
-    }
-
-    private static Flux<ByteBuf> file(
-            SealedObjects objects, SystemIdentifier system, WalSegmentName name, WalSegmentSize size) {
-        return objects.file(ObjectNames.segment(system, name), size.bytes(), facts -> {});
-    }
-
-    private static Mono<LogSegment> requireNoneClosed(
-            Repository repository, SystemIdentifier system, WalSegmentName name) {
-        return repository
-                .objects()
-                .names(ObjectNames.asFoundPrefix(system, name))
-                .next()
-                .flatMap(closed -> Mono.error(() -> new KeysFailed(
-                        name + " is stored in " + repository + " as it was found, under pg_tde's encryption",
-                        "`tidemark wal convert` opens it")));
+        StoredSegments segments = new StoredSegments(repository.objects(), system);
+        return segments.find(name)
+                .map(form -> form.facts().segmentSize(name.toString()))
+                .map(size -> new LogSegment(
+                        name,
+                        size,
+                        name + " of system " + system + " in " + repository,
+                        segments.contentWithNext(name, size)))
+                .onErrorComplete(ObjectMissing.class);
     }
 
     /** Returns a segment from a file that PostgreSQL or archive-get wrote. The file must still have the name of its segment. */

@@ -83,7 +83,16 @@ public record DirectoryCheck(
                 && Files.isDirectory(place.directory())
                 && TargetDirectory.firstEntry(place.directory()).isPresent()
                 && RestoreMarker.in(place.directory()).isEmpty()
-                && (place.isWal() || place.origin().equals(request.locations().get(place.origin())));
+                && (place.isWal()
+                        ? isWalDecided()
+                        : place.origin().equals(request.locations().get(place.origin())));
+    }
+
+    /** The plan reads the WAL of a disk only if the user has named it. Setting it aside unread would lose the last commits. */
+    private boolean isWalDecided() {
+        return request.locations().containsKey(PlacesPlanner.WAL)
+                || request.old().walFrom() != null
+                || !request.mayReplayOldClustersWal();
     }
 
     /**
@@ -167,7 +176,8 @@ public record DirectoryCheck(
 
     private void requireOwnWal(Path directory) {
         try {
-            WalListing listing = WalListing.of(new WalSource(directory, null, WalSource.Age.PRESENT), backup);
+            WalListing listing = WalListing.of(
+                    new WalSource(directory, null, WalSource.Age.PRESENT), backup.cluster(), WalKeys.none());
             if (listing.isOfOtherSystem()) {
                 throw new RefusedForSafety("the WAL there is that of another cluster");
             }

@@ -21,16 +21,12 @@ public final class InterruptedRestore {
 
     private InterruptedRestore() {}
 
-    static boolean isUsual(String name) {
-        return USUAL.matcher(name).matches();
-    }
-
     /** @throws RefusedForSafety if there is a file with another name */
     public static void requireNothingElse(Path root, ManifestSurvey survey) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
             for (Path entry : entries) {
                 String name = String.valueOf(entry.getFileName());
-                if (!isUsual(name) && !survey.isAtTop(name) && !Files.isSymbolicLink(entry)) {
+                if (!USUAL.matcher(name).matches() && !survey.isAtTop(name) && !Files.isSymbolicLink(entry)) {
                     throw new RefusedForSafety(
                             "'" + root
                                     + "' holds an unfinished restore of another backup, which would be removed, and also '"

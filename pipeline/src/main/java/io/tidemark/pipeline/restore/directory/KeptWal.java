@@ -10,6 +10,8 @@ import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.tde.RestoredKeys;
+import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The WAL of the old cluster that the restored {@code pg_wal} gets, because the repository does not have it. Recovery replays it
@@ -95,8 +98,10 @@ public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, Stan
     /**
      * Copies the files that are not in the restored {@code pg_wal} yet. They are not linked, because PostgreSQL writes over
      * segments that it has replayed.
+     *
+     * @param keys null for a cluster without pg_tde. Otherwise the segments get the restored server's new WAL key
      */
-    public void copyTo(RestorePlan plan, Moves moves) throws IOException {
+    public void copyTo(RestorePlan plan, Moves moves, @Nullable RestoredKeys keys) throws IOException {
         Path wal = plan.places().wal();
         if (plan.start() == TargetDirectory.Start.INTERRUPTED) {
             // The interrupted run may have had another target, and copied other files.
@@ -107,7 +112,16 @@ public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, Stan
         for (Map.Entry<WalFileName, Path> file : files.entrySet()) {
             Path from = moves.now(file.getValue());
             Path to = wal.resolve(file.getKey().toString());
-            if (!from.equals(to)) {
+            if (keys != null && file.getKey().segment().isPresent()) {
+                boolean whole = file.getKey() instanceof WalFileName.Segment && ready.contains(file.getKey());
+                all.reader()
+                        .copyFor(
+                                keys,
+                                file.getValue(),
+                                from,
+                                to,
+                                whole ? SegmentCheck.Extent.WHOLE : SegmentCheck.Extent.PARTIAL);
+            } else if (!from.equals(to)) {
                 WalFiles.copy(from, to);
             }
         }

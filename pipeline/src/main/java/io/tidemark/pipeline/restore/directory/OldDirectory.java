@@ -12,6 +12,8 @@ import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.WalDirectoryNames;
+import io.tidemark.pipeline.tde.TdeDirectory;
+import io.tidemark.pipeline.tde.TdeFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -42,6 +44,10 @@ public final class OldDirectory {
             "(PG_VERSION|base|global|pg_(commit_ts|dynshmem|logical|multixact|notify"
                     + "|replslot|serial|snapshots|stat|subtrans|tblspc|twophase|wal|xact))(/.*)?",
             Pattern.DOTALL);
+    /** The other names at the top that PostgreSQL or pg_tde uses. A copy such as {@code pg_hba.conf.bak} is the user's. */
+    private static final Pattern OF_SERVER = Pattern.compile(
+            "log|pg_(stat_tmp|tde|hba\\.conf|ident\\.conf)|postgresql\\.(conf|auto\\.conf(\\.tmp)?)|current_logfiles(\\.tmp)?"
+                    + "|postmaster\\.external\\.pid|promote|backup_manifest|(backup_label|tablespace_map)\\.old");
     /** What PostgreSQL writes into {@code pg_wal} and needs only for a moment, or makes again. */
     private static final Pattern PASSING = Pattern.compile(
             "xlogtemp\\..*|RECOVERYXLOG|RECOVERYHISTORY|archive_status/.*|summaries/.*|tidemark\\.restore");
@@ -56,16 +62,21 @@ public final class OldDirectory {
         this.root = root;
         this.backup = backup;
         this.mountPoints = mountPointsIn(root);
-        this.user = (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+        this.user = TargetDirectory.ownUser();
     }
 
-    /** Returns the directory that the old cluster's {@code pg_wal} links to; null if there is no such link. */
-    public static @Nullable Path outsideWal(RestoreRequest request, Path root) throws IOException {
-        List<Path> clusters = switch (request.onto()) {
+    /** Returns the clusters in the place of the restore, newest first. Recovery may replay their last WAL. */
+    public static List<Path> clustersAt(RestoreRequest request, Path root) throws IOException {
+        return switch (request.onto()) {
             case NOTHING -> List.of();
             case STOPPED_CLUSTER -> List.of(root);
             case RENAMED_CLUSTER -> RenamedCluster.clustersAt(root);
         };
+    }
+
+    /** Returns the directory that the old cluster's {@code pg_wal} links to; null if there is no such link. */
+    public static @Nullable Path outsideWal(RestoreRequest request, Path root) throws IOException {
+        List<Path> clusters = clustersAt(request, root);
         Path link = clusters.isEmpty() ? null : RestoredPaths.WAL.under(clusters.get(0));
         if (link == null || !Files.isSymbolicLink(link)) {
             return null;
@@ -96,10 +107,16 @@ public final class OldDirectory {
     /**
      * Returns what stays, or is made again, although the backup does not have it.
      *
+     * @param rings the key rings of pg_tde that the restored server reads in its data directory
      * @throws RefusedForSafety if the restore would fail half way, or would separate the cluster from one of its disks
      */
     public static KeptFiles survey(
-            RestoreRequest request, TargetDirectory.Start start, Places places, ManifestSurvey backup, KeptWal wal)
+            RestoreRequest request,
+            TargetDirectory.Start start,
+            Places places,
+            ManifestSurvey backup,
+            KeptWal wal,
+            Set<FilePath> rings)
             throws IOException {
         Path root = places.root();
         Map<FilePath, Path> links = new TreeMap<>();
@@ -108,7 +125,7 @@ public final class OldDirectory {
             links.putAll(backup.configurationLinks());
         }
         if (start == TargetDirectory.Start.STOPPED_CLUSTER) {
-            kept.addAll(new OldDirectory(root, backup).writtenOver(places));
+            kept.addAll(new OldDirectory(root, backup).writtenOver(places, rings));
             links.keySet().removeAll(kept);
             // A file may have taken the place of the link since the backup, and the backup has nothing to replace it
             // with.
@@ -126,7 +143,7 @@ public final class OldDirectory {
     }
 
     private static Set<Path> mountPointsIn(Path root) throws IOException {
-        return MountedDirectories.words(MountedDirectories.MOUNTED, MountedDirectories.MOUNTED_POINT).stream()
+        return MountedDirectories.mountPoints().stream()
                 .filter(point -> point.startsWith(root + "/"))
                 .map(Path::of)
                 .collect(Collectors.toSet());
@@ -173,13 +190,7 @@ public final class OldDirectory {
     }
 
     /** Returns what a restore over the directory must neither remove nor write. */
-    private Set<FilePath> writtenOver(Places places) throws IOException {
-        if (hasKeysOfPgTde(root)) {
-            throw new RefusedForSafety(
-                    "pg_tde encrypts the cluster in '" + root
-                            + "': --delta cannot restore over it, and would remove its keys",
-                    "use --in-place, which keeps the old directory, or restore into a new directory");
-        }
+    private Set<FilePath> writtenOver(Places places, Set<FilePath> rings) throws IOException {
         Path wal = RestoredPaths.WAL.under(root);
         if (places.at(RestoredPaths.WAL).isPresent() && mountPoints.contains(wal)) {
             throw new RefusedForSafety(
@@ -197,7 +208,21 @@ public final class OldDirectory {
                 }
             }
         }
+        for (Path file : filesOfKeyProviders(rings)) {
+            keep(file, pathOf(file), places);
+        }
         return kept;
+    }
+
+    /** Returns the key rings, certificates and tokens of pg_tde within the directory. Those in the backup may be older. */
+    private List<Path> filesOfKeyProviders(Set<FilePath> rings) {
+        TdeFiles files = hasKeysOfPgTde(root) ? TdeDirectory.read(root, TdeFiles.Scope.WAL) : TdeFiles.none();
+        return Stream.concat(
+                        rings.stream().map(ring -> ring.under(root)),
+                        files.filesOfProviders().keySet().stream()
+                                .map(path -> root.resolve(path).normalize()))
+                .filter(file -> file.startsWith(root) && Files.isRegularFile(file) && !hasLinkAbove(file))
+                .toList();
     }
 
     private void look(Path entry, FilePath path, Places places) throws IOException {
@@ -247,7 +272,11 @@ public final class OldDirectory {
                     && !PASSING.matcher(name).matches()
                     && !backup.directories().containsKey(path);
         }
-        return path.isAtTop() && !InterruptedRestore.isUsual(path.name()) && !backup.isAtTop(path.name());
+        return path.isAtTop()
+                && !isData(path)
+                && !isWrittenByRestore(path)
+                && !OF_SERVER.matcher(path.name()).matches()
+                && !backup.isAtTop(path.name());
     }
 
     /** Keeps an entry. If the backup does not have the directory that it is in, this directory stays as a whole. */

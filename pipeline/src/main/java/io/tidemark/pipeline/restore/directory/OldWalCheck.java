@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.ServerSigns;
@@ -36,7 +37,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -79,7 +79,7 @@ public final class OldWalCheck {
      */
     public Mono<KeptWal> run(ManifestSurvey survey, End end, Scheduler files) {
         return Mono.fromCallable(() -> {
-                    requireReadable(survey, end);
+                    requireReadable(end);
                     read();
                     return kept(survey);
                 })
@@ -100,27 +100,27 @@ public final class OldWalCheck {
         OF_WAL
     }
 
-    private void requireReadable(ManifestSurvey survey, End end) {
-        TreeMap<WalSegmentName, Path> unreadable = new TreeMap<>(wal.unreadable());
-        boolean encrypted = wal.isEncrypted() || survey.encrypted().isKnown();
-        if (survey.encrypted().isKnown()) {
-            // The restored server gets a new WAL key, and could not read these files even where they are plain.
-            replayed.forEach(segment ->
-                    unreadable.put(segment, requireNonNull(wal.segments().get(segment))));
-        }
-        unreadable.keySet().removeIf(segment -> !replayed.contains(segment) && !(end == End.OF_WAL && isNext(segment)));
-        if (unreadable.isEmpty()) {
+    private void requireReadable(End end) {
+        Path first = wal.unreadable().entrySet().stream()
+                .filter(one -> end == End.OF_WAL && isNext(one.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
+        if (first == null) {
             return;
         }
-        Path first = unreadable.firstEntry().getValue();
-        if (encrypted) {
+        WalKeys keys = wal.reader().keysOf(first);
+        KeysFailed lack = keys.lack();
+        if (lack != null) {
             throw new RefusedForSafety(
                     "the repository does not have the last WAL of the old cluster, from '" + first
-                            + "' on, and this version cannot replay it because pg_tde encrypts the cluster",
-                    "start the old server and shut it down again, so that it archives this WAL. " + WITHOUT);
+                            + "' on, and pg_tde's key for it cannot be had: " + lack.getMessage(),
+                    "bring back the key server, or say where the key is: cluster.<name>.tde.providers. " + WITHOUT,
+                    lack);
         }
         throw new IntegrityFailed(
-                "'" + first + "' may hold the last commits, and is damaged: it is not a WAL segment of this cluster",
+                "'" + first + "' may hold the last commits, and is damaged: it is not a WAL segment of this cluster"
+                        + (keys.files().hasKeys() ? ", or pg_tde has encrypted it with a key that is lost" : ""),
                 WITHOUT);
     }
 
@@ -139,11 +139,12 @@ public final class OldWalCheck {
                 to++;
             }
             List<WalSegmentName> row = replayed.subList(from, to);
-            WalEnd end = WalFiles.read(
-                    row.get(0),
-                    row.stream().map(this::file).toList(),
-                    draft.path().history(),
-                    this::take);
+            WalEnd end = wal.reader()
+                    .read(
+                            row.get(0),
+                            row.stream().map(this::file).toList(),
+                            draft.path().history(),
+                            this::take);
             recordsEnd = end.recordsEnd();
             if (end.kind() != WalEnd.Kind.INPUT && goesOnAfter(end, row)) {
                 requireTargetBefore(end, row.get(0));
@@ -190,16 +191,17 @@ public final class OldWalCheck {
         }
         int page = draft.backup().cluster().walBlockSize();
         Lsn start = last.start(size);
-        for (long offset = end.at().alignedDown(page).distanceFrom(start) + page;
-                offset < size.bytes();
-                offset += page) {
-            if (WalListing.isPageOf(file(last), start, offset)) {
-                // A server that still runs may have written this page just now.
-                return ServerSigns.serverUsing(requireNonNull(file(last).getParent()))
-                        .isEmpty();
-            }
+        Path file = file(last);
+        long ending = end.at().alignedDown(page).distanceFrom(start);
+        // After a restart, pg_tde goes on under a new key. Without that key, its pages look like the end of the WAL.
+        long next = ending < size.bytes() && wal.reader().isOwnPage(file, ending) ? ending + page : ending;
+        boolean goesOn = next < size.bytes() && !wal.reader().isUnwritten(file, next);
+        for (long offset = ending + page; offset < size.bytes() && !goesOn; offset += page) {
+            goesOn = wal.reader().isOwnPage(file, offset);
         }
-        return false;
+        // A server that still runs may have written this page just now.
+        return goesOn
+                && ServerSigns.serverUsing(requireNonNull(file.getParent())).isEmpty();
     }
 
     private void requireTargetBefore(WalEnd damage, WalSegmentName first) {
@@ -212,7 +214,10 @@ public final class OldWalCheck {
         if (!before) {
             throw new IntegrityFailed(
                     "the WAL of the old cluster in '" + file(first).getParent()
-                            + "' is damaged, and goes on after the damage: " + damage.why(),
+                            + "' is damaged, and goes on after the damage: " + damage.why()
+                            + (wal.reader().keysOf(file(first)).files().hasKeys()
+                                    ? ". Or pg_tde has encrypted the rest with a key that is lost"
+                                    : ""),
                     (lastRecord == null ? "" : "--lsn " + lastRecord + " restores all that comes before the damage. ")
                             + WITHOUT);
         }
@@ -271,10 +276,8 @@ public final class OldWalCheck {
                         .filter(wal::has)
                         .forEach(segment -> placed.put(new WalFileName.Segment(segment), file(segment))));
         wal.companions().forEach((name, file) -> {
-            if (name instanceof WalFileName.History || !survey.encrypted().isKnown()) {
-                placed.put(name, file);
-                ready.add(name);
-            }
+            placed.put(name, file);
+            ready.add(name);
         });
         return new KeptWal(placed, ready, needed, wal);
     }
@@ -297,7 +300,7 @@ public final class OldWalCheck {
             List<Path> withNext = segments.subList(i, Math.min(i + 2, segments.size())).stream()
                     .map(Map.Entry::getValue)
                     .toList();
-            WalFiles.read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
+            wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
             LogFacts facts = inspector.facts(List.of());
             if (!facts.removals().isEmpty()) {
                 LogFacts.Removal last = facts.removals().get(facts.removals().size() - 1);

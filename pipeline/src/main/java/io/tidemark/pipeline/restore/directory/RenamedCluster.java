@@ -112,8 +112,7 @@ public final class RenamedCluster {
 
     private static boolean isMountPoint(Path directory) {
         try {
-            return MountedDirectories.words(MountedDirectories.MOUNTED, MountedDirectories.MOUNTED_POINT)
-                    .contains(directory.toString());
+            return MountedDirectories.mountPoints().contains(directory.toString());
         } catch (IOException e) {
             // if this is a mount point, renaming fails later, before anything is changed
             return false;

@@ -29,9 +29,17 @@ import java.util.stream.Stream;
  *     because recovery creates them again
  */
 public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors, List<Path> laterTablespaces) {
-    /** @throws RefusedForSafety if the restore would harm the old cluster, or another one */
+    /**
+     * @param rings the key rings of pg_tde that the restored server reads in its data directory
+     * @throws RefusedForSafety if the restore would harm the old cluster, or another one
+     */
     public static ReplacedCluster of(
-            DirectoryCheck check, TargetDirectory.Start start, Places places, ManifestSurvey backup, KeptWal wal)
+            DirectoryCheck check,
+            TargetDirectory.Start start,
+            Places places,
+            ManifestSurvey backup,
+            KeptWal wal,
+            Set<FilePath> rings)
             throws IOException {
         RestoreRequest request = check.request();
         List<Path> later = new ArrayList<>();
@@ -48,7 +56,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         }
         ReplacedCluster replaced = new ReplacedCluster(
                 wal,
-                OldDirectory.survey(request, start, places, backup, wal),
+                OldDirectory.survey(request, start, places, backup, wal, rings),
                 places.outside().stream()
                         .filter(place -> check.hasSurvived(places.root(), place))
                         .map(LinkedDirectory::directory)

@@ -10,12 +10,15 @@ import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -29,6 +32,8 @@ import reactor.core.scheduler.Scheduler;
 public final class StoppedCluster {
     private final RestorePlan plan;
     private final Clock clock;
+    /** The files of the old {@code pg_wal} that {@link #saveWal} has saved, and that must go before their keys do. */
+    private final List<Path> saved = new ArrayList<>();
 
     public StoppedCluster(RestorePlan plan, Clock clock) {
         this.plan = plan;
@@ -56,14 +61,19 @@ public final class StoppedCluster {
         List<Path> removed = new ArrayList<>(wal.leftOut());
         List<Path> overwritten = new ArrayList<>();
         wal.files().forEach((name, file) -> {
-            if (!file.equals(restored.resolve(name.toString()))) {
+            if (!file.equals(restored.resolve(name.toString()))
+                    || (plan.keys() != null && name.segment().isPresent())) {
                 removed.add(file);
             } else if (!replaysAll && !wal.ready().contains(name)) {
                 // PostgreSQL removes the WAL after the point where it is promoted, unless it waits to be archived.
                 overwritten.add(file);
             }
         });
-        removed.removeIf(file -> !cleared || !old.equals(file.getParent()));
+        // Encrypted WAL is saved in any case, together with its keys.
+        removed.removeIf(file -> !old.equals(file.getParent()) || !(cleared || OldDirectory.hasKeysOfPgTde(root)));
+        if (cleared) {
+            saved.addAll(removed);
+        }
         List<String> remarks = new ArrayList<>();
         if (!wal.files().isEmpty()) {
             remarks.add("the repository does not have the last WAL of the cluster that was there (" + wal
@@ -77,19 +87,18 @@ public final class StoppedCluster {
 
     private String save(List<Path> removed, List<Path> overwritten, Moves moves) {
         Path all = directoryForWal(plan.places().root());
-        Path beside = all.resolve(RenamedCluster.stamp(clock.instant()));
+        Path beside = unusedIn(all);
         String names = UnarchivedWal.describe(Stream.concat(removed.stream(), overwritten.stream())
                 .map(Path::getFileName)
                 .toList());
         try {
             Files.createDirectories(
                     beside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            for (Path file : removed) {
-                Path saved = beside.resolve(file.getFileName());
-                if (!Files.exists(saved)) {
-                    WalFiles.linkOrCopy(file, saved);
-                }
-                moves.add(file, saved);
+            saveKeyFiles(beside);
+            for (Path file : new TreeSet<>(removed)) {
+                Path copy = beside.resolve(file.getFileName());
+                WalFiles.linkOrCopy(file, copy);
+                moves.add(file, copy);
             }
             for (Path file : overwritten) {
                 WalFiles.copy(file, beside.resolve(file.getFileName()));
@@ -109,12 +118,38 @@ public final class StoppedCluster {
                 + "'; remove that when nobody needs it any more";
     }
 
+    /** Each run has a directory of its own, because the WAL of each may have other keys. */
+    private Path unusedIn(Path all) {
+        Instant time = clock.instant();
+        while (Files.exists(all.resolve(RenamedCluster.stamp(time)))) {
+            time = time.plusSeconds(1);
+        }
+        return all.resolve(RenamedCluster.stamp(time));
+    }
+
+    /** Copies {@code pg_tde/}, before the WAL that cannot be read without it. */
+    private void saveKeyFiles(Path beside) throws IOException {
+        Path root = plan.places().root();
+        if (!OldDirectory.hasKeysOfPgTde(root)) {
+            return;
+        }
+        Path copy = Files.createDirectory(RestoredPaths.KEY_FILES.under(beside));
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(RestoredPaths.KEY_FILES.under(root), Files::isRegularFile)) {
+            for (Path file : files) {
+                WalFiles.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        SafeDirectory.sync(copy);
+        SafeDirectory.sync(beside.toRealPath());
+    }
+
     static Path directoryForWal(Path root) {
         return root.resolveSibling(root.getFileName() + ".wal");
     }
 
     /**
-     * Removes {@code pg_control}, and sets the tablespaces aside that recovery creates again. Called when the markers are written.
+     * Removes {@code pg_control} and the WAL that was saved, and sets the tablespaces aside that recovery creates again. Called when the markers are written.
      * Blocks.
      *
      * @return what the user should know
@@ -123,6 +158,13 @@ public final class StoppedCluster {
         Path root = plan.places().root();
         if (Files.deleteIfExists(ManifestSurvey.CONTROL.under(root))) {
             SafeDirectory.sync(ManifestSurvey.GLOBAL.under(root));
+        }
+        // If the restore is interrupted, the next run must not find encrypted WAL here without its keys.
+        for (Path file : saved) {
+            Files.deleteIfExists(file);
+        }
+        if (!saved.isEmpty()) {
+            SafeDirectory.sync(requireNonNull(saved.get(0).getParent()));
         }
         return RenamedCluster.setAside(plan.old().laterTablespaces(), clock.instant(), new Moves());
     }

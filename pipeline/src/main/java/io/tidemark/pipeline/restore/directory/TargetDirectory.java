@@ -223,7 +223,7 @@ public final class TargetDirectory {
         }
         try {
             int owner = (Integer) Files.getAttribute(existing, "unix:uid");
-            int own = (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+            int own = ownUser();
             if (owner != own && (own == 0 || existing.equals(directory))) {
                 String name = Files.readAttributes(existing, PosixFileAttributes.class)
                         .owner()
@@ -236,6 +236,11 @@ public final class TargetDirectory {
         } catch (IOException | UnsupportedOperationException e) {
             throw new RefusedForSafety("cannot see who owns '" + existing + "': " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the number of the user who runs the restore. */
+    static int ownUser() throws IOException {
+        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 
     static Optional<String> firstEntry(Path directory) {

@@ -9,7 +9,8 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.Timelines;
 import io.tidemark.pipeline.restore.history.WalReach;
-import io.tidemark.pipeline.stage.FileSource;
+import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
@@ -31,7 +33,7 @@ import reactor.core.scheduler.Scheduler;
  * The WAL on this host that one repository does not have. It may hold the last commits, and whole timelines. A plan adds it to the
  * repository's WAL, so that timelines and targets are found in both alike. {@link WalSurvey} makes it.
  */
-public final class UnarchivedWal {
+public final class UnarchivedWal implements KeysOfReplay.Unarchived {
     private final TreeMap<WalSegmentName, Path> segments = new TreeMap<>();
     private final TreeMap<TimelineId, Timelines.Known> timelines = new TreeMap<>();
     private final Map<WalFileName, Path> companions = new LinkedHashMap<>();
@@ -41,11 +43,18 @@ public final class UnarchivedWal {
     private final SortedSet<Path> onlyHere = new TreeSet<>();
     private final Map<Path, FileTime> seen = new HashMap<>();
     private final @Nullable Scheduler files;
-    private boolean encrypted;
+    private final WalFiles reader;
+    private TdeFiles keyFilesOfCluster = TdeFiles.none();
 
-    /** @param files reads the segments; null if there will be none */
-    public UnarchivedWal(@Nullable Scheduler files) {
+    /** For a restore that replaces no cluster. */
+    public UnarchivedWal() {
+        this(WalSegmentSize.MIN, null);
+    }
+
+    /** @param files reads the segments */
+    UnarchivedWal(WalSegmentSize size, @Nullable Scheduler files) {
         this.files = files;
+        this.reader = new WalFiles(size);
     }
 
     /** The segments that recovery may replay, with their files. */
@@ -78,13 +87,47 @@ public final class UnarchivedWal {
         return seen;
     }
 
-    /** Whether the segments are unreadable because pg_tde encrypts them. */
-    boolean isEncrypted() {
-        return encrypted;
+    WalFiles reader() {
+        return reader;
     }
 
-    void encrypted() {
-        encrypted = true;
+    /** Says how the WAL of one directory is encrypted. The directories come newest first. */
+    void add(WalSource source, WalKeys keys) {
+        reader.add(source.directory(), keys);
+        if (!keyFilesOfCluster.hasKeys() && source.age() != WalSource.Age.EARLIER) {
+            keyFilesOfCluster = keys.files();
+        }
+    }
+
+    /** The key files of the cluster that the restore replaces; none if it has no keys for WAL. */
+    public TdeFiles keyFilesOfCluster() {
+        return keyFilesOfCluster;
+    }
+
+    /** Returns the key files that belong to one of these segments, complete or partial. Empty for other segments. */
+    public Optional<TdeFiles> keyFilesOf(WalSegmentName segment) {
+        return Optional.ofNullable(withPartials().get(segment))
+                .map(file -> reader.keysOf(file).files());
+    }
+
+    /** Returns the first segment, complete or partial, that pg_tde has encrypted; null if there is none. */
+    public @Nullable WalSegmentName firstEncrypted() {
+        return withPartials().entrySet().stream()
+                .filter(segment -> reader.isEncrypted(segment.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The partial segments that wait to be archived. */
+    public Stream<WalSegmentName> partials() {
+        return companions.keySet().stream().flatMap(name -> name.segment().stream());
+    }
+
+    private TreeMap<WalSegmentName, Path> withPartials() {
+        TreeMap<WalSegmentName, Path> all = new TreeMap<>(segments);
+        companions.forEach((name, file) -> name.segment().ifPresent(segment -> all.putIfAbsent(segment, file)));
+        return all;
     }
 
     void used(TimelineId timeline, Instant lastWrite, @Nullable Instant lastCommit) {
@@ -95,13 +138,14 @@ public final class UnarchivedWal {
         }
     }
 
+    @Override
     public boolean has(WalSegmentName segment) {
         return segments.containsKey(segment);
     }
 
-    /** Emits the content of a segment that this {@link #has}; the buffers are given. */
+    @Override
     public Flux<ByteBuf> content(WalSegmentName segment) {
-        return new FileSource(requireNonNull(segments.get(segment)), requireNonNull(files)).bytes();
+        return reader.content(requireNonNull(segments.get(segment)), requireNonNull(files));
     }
 
     /** Returns the time of the last commit in these segments of a timeline. */

@@ -1,23 +1,18 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
-import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.restore.server.ServerLibraries;
+import io.tidemark.pipeline.tde.UnwrittenPages;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,36 +22,49 @@ import org.jspecify.annotations.Nullable;
  * the scheduler of files.
  */
 final class WalListing {
-    /** Source: PostgreSQL 17, XLogLongPageHeaderData (xlog_internal.h). */
-    private static final int LONG_HEADER_BYTES = 40;
-
     private static final int LONG_HEADER = 0x2;
-    private static final int ADDRESS = 8;
+
     private static final int SYSTEM = 24;
 
     private final WalSource source;
     private final ClusterFacts cluster;
-    private final boolean encrypted;
+    private final WalKeys keys;
+    private final WalFiles reader;
     private final @Nullable WalLocation shutdown;
     private final TreeMap<WalSegmentName, Path> segments = new TreeMap<>();
     private final TreeMap<WalSegmentName, Path> partials = new TreeMap<>();
     private final TreeMap<WalSegmentName, Path> unreadable = new TreeMap<>();
     private final TreeMap<TimelineId, Path> histories = new TreeMap<>();
+    /** The files that do not begin as the segment that they are named after, with their first bytes. */
+    private final TreeMap<Path, Other> others = new TreeMap<>();
+
     private boolean otherSystem;
 
-    private WalListing(WalSource source, ClusterFacts cluster, boolean encrypted) {
+    private record Other(WalSegmentName name, ByteBuffer found) {}
+
+    private WalListing(WalSource source, ClusterFacts cluster, WalKeys keys) {
         this.source = source;
         this.cluster = cluster;
-        this.encrypted = encrypted;
+        this.keys = keys;
+        this.reader = new WalFiles(cluster.segmentSize());
         this.shutdown = source.shutdownCheckpoint();
+        reader.add(source.directory(), keys);
     }
 
-    /** @param backup a backup of the cluster; it tells the system identifier, and whether the server had pg_tde */
-    static WalListing of(WalSource source, Header backup) throws IOException {
-        WalListing listing = new WalListing(
-                source,
-                backup.cluster(),
-                source.isEncrypted() || (source.cluster() == null && ServerLibraries.hadPgTde(backup)));
+    static WalListing of(WalSource source, ClusterFacts cluster, WalKeys keys) throws IOException {
+        WalListing listing = withRecycled(source, cluster, keys);
+        listing.leaveOutRecycled();
+        return listing;
+    }
+
+    /** Returns how many segments of a directory can be read with these keys. */
+    static int written(WalSource source, ClusterFacts cluster, WalKeys keys) throws IOException {
+        WalListing listing = withRecycled(source, cluster, keys);
+        return listing.segments.size() + listing.partials.size();
+    }
+
+    private static WalListing withRecycled(WalSource source, ClusterFacts cluster, WalKeys keys) throws IOException {
+        WalListing listing = new WalListing(source, cluster, keys);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(source.directory())) {
             for (Path file : files) {
                 try {
@@ -90,18 +98,33 @@ final class WalListing {
             unreadable.put(name, file);
             return;
         }
-        ByteBuffer first = pageHeader(file, 0);
-        boolean isWal = (first.getShort(2) & LONG_HEADER) != 0
-                && first.getInt(SYSTEM + Long.BYTES) == size.bytes()
-                && !encrypted;
+        ByteBuffer found = WalFiles.found(file, 0);
+        if (!keys.of(name, size).isOpen()) {
+            others.put(file, new Other(name, found));
+            return;
+        }
+        ByteBuffer first = reader.header(file, 0);
+        boolean isWal = (first.getShort(2) & LONG_HEADER) != 0 && first.getInt(SYSTEM + Long.BYTES) == size.bytes();
         if (isWal && first.getLong(SYSTEM) != cluster.systemIdentifier().value()) {
             otherSystem = true;
             unreadable.put(name, file);
-        } else if (isWal && first.getLong(ADDRESS) == name.start(size).value()) {
+        } else if (isWal && reader.isOwnPage(file, 0)) {
             written.put(name, file);
-        } else if (!(isWal || isZero(first)) || isPageOf(file, name, cluster.walBlockSize())) {
-            // PostgreSQL renames old segments for later use, and makes new ones of zeros. This is neither.
+        } else if (reader.isOwnPage(file, cluster.walBlockSize())) {
             unreadable.put(name, file);
+        } else {
+            others.put(file, new Other(name, found));
+        }
+    }
+
+    /** PostgreSQL renames old segments for later use, and makes new ones of zeros. Any other file may hold commits. */
+    private void leaveOutRecycled() {
+        try (UnwrittenPages pages = new UnwrittenPages(keys.ranges(), cluster.segmentSize())) {
+            others.forEach((file, other) -> {
+                if (!pages.isUnwritten(other.name(), 0, other.found())) {
+                    unreadable.put(other.name(), file);
+                }
+            });
         }
     }
 
@@ -109,30 +132,9 @@ final class WalListing {
     private boolean isAfterShutdown(WalSegmentName name) {
         return shutdown != null
                 && name.timeline().equals(shutdown.timeline())
-                && !name.start(cluster.segmentSize()).plus(LONG_HEADER_BYTES).isBefore(shutdown.lsn());
-    }
-
-    private static boolean isZero(ByteBuffer header) {
-        return header.equals(ByteBuffer.allocate(LONG_HEADER_BYTES));
-    }
-
-    private boolean isPageOf(Path file, WalSegmentName name, long offset) throws IOException {
-        return isPageOf(file, name.start(cluster.segmentSize()), offset);
-    }
-
-    /** Returns whether the page at an offset was written as a part of the segment that begins at this position. */
-    static boolean isPageOf(Path file, Lsn start, long offset) throws IOException {
-        return pageHeader(file, offset).getLong(ADDRESS) == start.value() + offset;
-    }
-
-    private static ByteBuffer pageHeader(Path file, long offset) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(LONG_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            while (header.hasRemaining() && channel.read(header, offset + header.position()) >= 0) {
-                // read until the header is complete
-            }
-        }
-        return header.clear();
+                && !name.start(cluster.segmentSize())
+                        .plus(WalFiles.LONG_HEADER_BYTES)
+                        .isBefore(shutdown.lsn());
     }
 
     /** Returns whether PostgreSQL has marked a file as archived. */
@@ -144,9 +146,8 @@ final class WalListing {
         return source;
     }
 
-    /** Whether pg_tde may have encrypted the WAL. Then all segments that are not empty count as unreadable. */
-    boolean isEncrypted() {
-        return encrypted;
+    WalKeys keys() {
+        return keys;
     }
 
     /** The segments that the server has written into. */

@@ -133,8 +133,9 @@ record WalSource(Path directory, @Nullable Path cluster, Age age) {
         return cluster != null && RestoreMarker.in(cluster).isPresent();
     }
 
-    boolean isEncrypted() {
-        return cluster != null && OldDirectory.hasKeysOfPgTde(cluster);
+    /** Returns the directory that has the {@code pg_tde/} for this WAL, if there is one. {@code --delta} saves it among the WAL. */
+    Path keyHome() {
+        return cluster == null ? directory : cluster;
     }
 
     /** Returns whether a restore has made the cluster as a copy, and it still does not archive. Its own timelines are trials. */

@@ -7,7 +7,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -19,12 +19,11 @@ import io.tidemark.pipeline.restore.history.Inventory;
 import io.tidemark.pipeline.restore.history.SegmentRuns;
 import io.tidemark.pipeline.restore.history.Timelines;
 import io.tidemark.pipeline.stage.SegmentRecords;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,6 +52,7 @@ public final class WalSurvey {
     private final Header backup;
     private final WalSegmentSize size;
     private final Map<TimelineId, Timelines.Known> known;
+    private final OldKeys keys;
     private final Scheduler files;
     private final UnarchivedWal found;
     private boolean first = true;
@@ -67,7 +67,9 @@ public final class WalSurvey {
             Inventory.OfSystem stored,
             Header backup,
             Map<TimelineId, Timelines.Known> histories,
+            OldKeys keys,
             Scheduler files) {
+        this.keys = keys;
         this.request = request;
         this.repository = repository;
         this.stored = stored;
@@ -75,7 +77,7 @@ public final class WalSurvey {
         this.size = backup.cluster().segmentSize();
         this.known = new HashMap<>(histories);
         this.files = files;
-        this.found = new UnarchivedWal(files);
+        this.found = new UnarchivedWal(size, files);
     }
 
     /** Fails with {@link RefusedForSafety} if the old cluster and the repository have different WAL under one name. */
@@ -83,8 +85,21 @@ public final class WalSurvey {
         if (request.onto() == RestoreRequest.Onto.NOTHING && request.old().walFrom() == null) {
             return Mono.just(found);
         }
-        return Mono.fromCallable(this::list)
+        CaptureReader captures = new CaptureReader(repository.objects(), stored.system());
+        return Mono.fromCallable(() -> WalSource.of(request, TargetDirectory.resolved(request.directory())))
                 .subscribeOn(files)
+                .flatMapIterable(sources -> sources)
+                .transform(inTurn(
+                        source -> keys.of(source, backup.cluster(), captures)
+                                .publishOn(files)
+                                .flatMap(own ->
+                                        Mono.fromCallable(() -> add(WalListing.of(source, backup.cluster(), own))))
+                                .onErrorComplete(why -> why instanceof IOException && isLeftAlone(source)),
+                        1))
+                .concatMapIterable(unproven -> unproven)
+                .collectList()
+                .delayUntil(unproven ->
+                        Mono.fromCallable(() -> LastUses.addTo(found)).subscribeOn(files))
                 .flatMapIterable(unproven -> unproven)
                 .transform(inTurn(this::compare, 1))
                 .then(Mono.just(found))
@@ -116,33 +131,16 @@ public final class WalSurvey {
         }
     }
 
-    private List<Unproven> list() throws IOException {
-        List<Unproven> unproven = new ArrayList<>();
-        for (WalSource source : WalSource.of(request, TargetDirectory.resolved(request.directory()))) {
-            try {
-                unproven.addAll(add(WalListing.of(source, backup)));
-            } catch (IOException e) {
-                // A failing disk must not stop a restore that neither replays nor removes what is on it.
-                boolean leftAlone = source.age() == WalSource.Age.EARLIER
-                        || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER
-                                && !request.mayReplayOldClustersWal());
-                if (!leftAlone) {
-                    throw e;
-                }
-            }
-        }
-        for (TimelineId timeline : found.segments().keySet().stream()
-                .map(WalSegmentName::timeline)
-                .distinct()
-                .toList()) {
-            addLastUse(timeline);
-        }
-        return unproven;
+    /** A failing disk must not stop a restore that neither replays nor removes what is on it. */
+    private boolean isLeftAlone(WalSource source) {
+        return source.age() == WalSource.Age.EARLIER
+                || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && !request.mayReplayOldClustersWal());
     }
 
     private List<Unproven> add(WalListing listing) throws IOException {
         WalSource source = listing.source();
         requireNamedWal(listing);
+        found.add(source, listing.keys());
         if (listing.isOfOtherSystem()) {
             listing.unreadable().values().forEach(file -> keep(listing, file));
             return List.of();
@@ -170,6 +168,22 @@ public final class WalSurvey {
                     "name the old cluster's pg_wal; is its disk mounted?");
         }
         first = false;
+        // Encrypted WAL does not say whose it is. That none of our keys fits shows that it is not ours.
+        if (listing.source().cluster() == null
+                && listing.source().age() == WalSource.Age.PRESENT
+                && request.mayReplayOldClustersWal()
+                && listing.keys().lack() == null
+                && listing.segments().isEmpty()
+                && listing.partials().isEmpty()
+                && !listing.unreadable().isEmpty()
+                && !listing.isOfOtherSystem()) {
+            throw new RefusedForSafety(
+                    "no WAL file in '" + listing.source().directory()
+                            + "' can be read: it is another cluster's, or damaged, or"
+                            + " encrypted with a key of pg_tde that the repository does not have",
+                    "name the right directory, or put the old cluster's pg_tde directory into it. "
+                            + OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has");
+        }
     }
 
     /** Returns the timelines of this directory that are not those of the cluster, although they may have the same numbers. */
@@ -259,11 +273,11 @@ public final class WalSurvey {
         listing.unreadable().forEach((segment, file) -> {
             if (lacking.test(segment) && !listing.source().isUnfinished()) {
                 keep(listing, file);
-                if (usable.test(segment) && listing.source().age() != WalSource.Age.EARLIER) {
+                // WAL that an earlier restore has kept is sound, and needed, if only its key is missing.
+                if (usable.test(segment)
+                        && (listing.source().age() != WalSource.Age.EARLIER
+                                || listing.keys().lack() != null)) {
                     found.unreadable().putIfAbsent(segment, file);
-                    if (listing.isEncrypted()) {
-                        found.encrypted();
-                    }
                 }
             }
         });
@@ -299,11 +313,12 @@ public final class WalSurvey {
         List<Unproven> unproven = new ArrayList<>();
         for (WalSegmentName segment : last.values()) {
             AtomicReference<@Nullable Fingerprint> record = new AtomicReference<>();
-            WalFiles.read(
-                    segment,
-                    List.of(requireNonNull(listing.segments().get(segment))),
-                    TimelineHistory.assumed(segment.timeline()),
-                    one -> record.set(Fingerprint.of(one)));
+            found.reader()
+                    .read(
+                            segment,
+                            List.of(requireNonNull(listing.segments().get(segment))),
+                            TimelineHistory.assumed(segment.timeline()),
+                            one -> record.set(Fingerprint.of(one)));
             Fingerprint print = record.get();
             // If the repository has both contents, the plan asks for the branch.
             if (print != null && !stored.rivals().segments().containsKey(segment)) {
@@ -322,9 +337,7 @@ public final class WalSurvey {
                         TimelineHistory.assumed(one.segment().timeline()),
                         WalReader.MAIN_DATA_BYTES)
                 .read(
-                        repository
-                                .objects()
-                                .file(ObjectNames.segment(stored.system(), one.segment()), size.bytes(), facts -> {}),
+                        new StoredSegments(repository.objects(), stored.system()).content(one.segment(), size),
                         record -> matches.add(Fingerprint.of(record).equals(one.last())))
                 .then(Mono.fromSupplier(() -> matches.equals(Set.of(false))))
                 // Other checks report a segment that the repository cannot deliver.
@@ -350,28 +363,5 @@ public final class WalSurvey {
                     "to keep these commits, start the old server and save its data. "
                             + OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has");
         }
-    }
-
-    private void addLastUse(TimelineId timeline) throws IOException {
-        List<WalSegmentName> newestFirst = found.segments().descendingKeySet().stream()
-                .filter(segment -> segment.timeline().equals(timeline))
-                .toList();
-        AtomicReference<@Nullable Instant> commit = new AtomicReference<>();
-        List<Path> read = new ArrayList<>();
-        for (WalSegmentName segment : newestFirst) {
-            // The last record may end in the segment that was read before.
-            read.add(0, requireNonNull(found.segments().get(segment)));
-            WalFiles.read(
-                    segment, read.subList(0, Math.min(2, read.size())), TimelineHistory.assumed(timeline), record -> {
-                        if (MainData.of(record) instanceof XactData.Commit one) {
-                            commit.set(one.completion().time());
-                        }
-                    });
-            if (commit.get() != null) {
-                break;
-            }
-        }
-        found.used(
-                timeline, Files.getLastModifiedTime(read.get(read.size() - 1)).toInstant(), commit.get());
     }
 }

@@ -187,13 +187,16 @@ public final class FileRestorer {
     }
 
     /**
-     * Returns the parts that are not on the disk yet. Files that are changed on the way to the disk cannot be compared there.
+     * Returns the parts that are not on the disk yet.
      */
     private Mono<Parts> missing(Parts parts, FileChange change, SafeDirectory.OpenFile there) {
-        if (change != FileChange.NONE || there.found() == 0 || parts.known().size() == 0) {
+        FileChange.PageComparison comparison = change.comparison();
+        if ((change != FileChange.NONE && comparison == null)
+                || there.found() == 0
+                || parts.known().size() == 0) {
             return Mono.just(parts);
         }
-        return present.of(there, parts.known()).map(pages -> without(parts, pages));
+        return present.of(there, parts.known(), comparison).map(pages -> without(parts, pages));
     }
 
     private Parts without(Parts parts, BitSet present) {

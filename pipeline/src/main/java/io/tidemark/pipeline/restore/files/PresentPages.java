@@ -4,11 +4,13 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
 import io.tidemark.pipeline.catalog.manifest.PageList;
+import io.tidemark.pipeline.restore.tde.FileChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -38,10 +40,11 @@ final class PresentPages {
     /**
      * Emits the numbers of the pages that need not be written.
      *
-     * @param file lent; nothing writes to it meanwhile
+     * @param file lent; nothing else writes to it meanwhile
      * @param pages the digests of the pages in the backup
+     * @param comparison null if the file is as the backup has stored it. Otherwise pages that only need another key get it here
      */
-    Mono<BitSet> of(SafeDirectory.OpenFile file, PageList pages) {
+    Mono<BitSet> of(SafeDirectory.OpenFile file, PageList pages, FileChange.@Nullable PageComparison comparison) {
         long there = Math.min((long) pages.size() * blockSize, file.found() / blockSize * blockSize);
         int window = ChunkReference.MAX_CHUNK_BYTES / blockSize * blockSize;
         return Flux.range(0, Math.toIntExact((there + window - 1) / window))
@@ -53,7 +56,12 @@ final class PresentPages {
                                 })
                                 .subscribeOn(files)
                                 .publishOn(cpu)
-                                .map(bytes -> equal(bytes, (int) ((long) number * window / blockSize), pages)),
+                                .flatMap(bytes -> {
+                                    int first = (int) ((long) number * window / blockSize);
+                                    return comparison == null
+                                            ? Mono.just(equal(bytes, first, pages))
+                                            : equalInPlain(file, bytes, first, pages, comparison);
+                                }),
                         WINDOWS_AT_ONCE)
                 .collect(BitSet::new, BitSet::or);
     }
@@ -68,6 +76,40 @@ final class PresentPages {
         }
         memory.giveBack(bytes);
         return equal;
+    }
+
+    private Mono<BitSet> equalInPlain(
+            SafeDirectory.OpenFile file,
+            ByteBuffer bytes,
+            int first,
+            PageList pages,
+            FileChange.PageComparison comparison) {
+        PageDigests made = digests.get();
+        BitSet equal = new BitSet();
+        BitSet changed = new BitSet();
+        byte[] page = new byte[blockSize];
+        for (int i = 0; (i + 1) * blockSize <= bytes.limit(); i++) {
+            long wanted = pages.get(first + i);
+            bytes.get(i * blockSize, page);
+            FileChange.Found found = comparison.compare(page, (long) first + i, plain -> made.entry(plain) == wanted);
+            equal.set(first + i, found != FileChange.Found.WRONG);
+            if (found == FileChange.Found.ENCRYPTED_AGAIN) {
+                bytes.put(i * blockSize, page);
+                changed.set(i);
+            }
+        }
+        return Mono.fromCallable(() -> {
+                    for (int from = changed.nextSetBit(0); from >= 0; ) {
+                        int to = changed.nextClearBit(from);
+                        file.write(
+                                bytes.slice(from * blockSize, (to - from) * blockSize),
+                                ((long) first + from) * blockSize);
+                        from = changed.nextSetBit(to);
+                    }
+                    memory.giveBack(bytes);
+                    return equal;
+                })
+                .subscribeOn(files);
     }
 
     /** Returns the parts of an extent whose pages must be written. */

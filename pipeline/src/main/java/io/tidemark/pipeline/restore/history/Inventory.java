@@ -51,7 +51,7 @@ public final class Inventory {
         private TimelineMarks marks = TimelineMarks.NONE;
         private boolean hasMarks;
         private final Rivals rivals = new Rivals();
-        private UnarchivedWal unarchived = new UnarchivedWal(/* files= */ null);
+        private UnarchivedWal unarchived = new UnarchivedWal();
 
         OfSystem(SystemIdentifier system) {
             this.system = system;

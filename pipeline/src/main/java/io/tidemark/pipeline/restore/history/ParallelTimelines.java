@@ -5,33 +5,28 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.time.TargetTime;
-import io.tidemark.pipeline.tde.AsFoundSegment;
-import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
-import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -142,15 +137,16 @@ public final class ParallelTimelines {
             return Mono.just("the old cluster's last commit is of " + TargetTime.setting(unarchived.get()));
         }
         return Mono.justOrEmpty(timelines.beside(path, timeline))
-                .filterWhen(span -> isArchivedAfter(ObjectNames.segment(system.system(), span.last()), time))
+                .filterWhen(span -> isArchivedAfter(span.last(), time))
                 .flatMap(span -> commitAfter(span, time))
                 .switchIfEmpty(Mono.justOrEmpty(backup));
     }
 
     /** True also if that is not known. */
-    private Mono<Boolean> isArchivedAfter(ObjectName segment, Instant time) {
-        return new CatalogReader(source)
-                .written(segment)
+    private Mono<Boolean> isArchivedAfter(WalSegmentName segment, Instant time) {
+        return new StoredSegments(source.objects(), system.system())
+                .find(segment)
+                .flatMap(form -> new CatalogReader(source).written(form.name().objectName()))
                 .map(time::isBefore)
                 .onErrorReturn(Unreadable::isAboutOneObject, true);
     }
@@ -185,32 +181,19 @@ public final class ParallelTimelines {
                     }
                 })
                 .then(Mono.fromSupplier(last::get))
-                .onErrorReturn(Unreadable::isAboutOneObject, ends == null ? Instant.MIN : ends.to())
+                .onErrorReturn(
+                        why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
+                        ends == null ? Instant.MIN : ends.to())
                 .filter(time -> time.isAfter(Instant.MIN))
                 .map(time -> new Commit(found.segment(), time));
     }
 
-    /** Emits a doubt if a late segment is damaged or still encrypted by pg_tde, because it may hold commits. */
+    /** Emits a doubt if a late segment is damaged or cannot be decrypted, because it may hold commits. */
     private Mono<String> unread(ArchivedLog log, LogSpan late, Instant time) {
-        Predicate<WalSegmentName> isLate =
-                segment -> segment.compareTo(late.first()) >= 0 && segment.compareTo(late.last()) <= 0;
-        Flux<CatalogName> damaged = Flux.fromIterable(log.unreadable().keySet())
-                .filter(isLate)
-                .map(segment -> new CatalogName.Segment(system.system(), segment));
-        return Flux.fromIterable(system.asFound())
-                .filter(name -> isLate.test(Objects.requireNonNull(name.walSegment())))
-                .filterWhen(this::isWhole)
-                .concatWith(damaged)
-                .filterWhen(name -> isArchivedAfter(name.objectName(), time))
+        return Flux.fromIterable(log.unreadable().keySet())
+                .filter(segment -> segment.compareTo(late.first()) >= 0 && segment.compareTo(late.last()) <= 0)
+                .filterWhen(segment -> isArchivedAfter(segment, time))
                 .next()
-                .map(name -> "WAL " + name.walSegment() + " may hold later commits, and cannot be read");
-    }
-
-    /** A promoted standby archives the old timeline's partial segment, which has no later commits. */
-    private Mono<Boolean> isWhole(CatalogName asFound) {
-        return source.objects()
-                .facts(asFound.objectName())
-                .map(facts -> AsFoundSegment.of(asFound, facts).extent() == SegmentCheck.Extent.WHOLE)
-                .onErrorReturn(Unreadable::isAboutOneObject, false);
+                .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
     }
 }

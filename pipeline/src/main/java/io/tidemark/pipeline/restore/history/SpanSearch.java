@@ -8,7 +8,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -207,9 +207,10 @@ public final class SpanSearch {
     private Mono<Instant> archived(SystemIdentifier system, @Nullable WalSegmentName segment) {
         return segment == null
                 ? Mono.empty()
-                : catalog.completeUntil(ObjectNames.segment(system, segment))
-                        .switchIfEmpty(catalog.written(ObjectNames.segment(system, segment)))
-                        // the segment is stored under pg_tde's encryption, and so has another name
+                : new StoredSegments(source.objects(), system)
+                        .find(segment)
+                        .map(form -> form.name().objectName())
+                        .flatMap(name -> catalog.completeUntil(name).switchIfEmpty(catalog.written(name)))
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty());
     }
 

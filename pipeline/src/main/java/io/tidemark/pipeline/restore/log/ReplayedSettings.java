@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ParameterChanges;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -13,15 +14,16 @@ import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
+import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,8 @@ public final class ReplayedSettings {
 
     private final RestorePlan.Draft draft;
     private final WalSegmentSize size;
+    private final StoredSegments stored;
+    private final AtomicBoolean tde = new AtomicBoolean();
     private final AtomicLong read = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicReference<@Nullable Lsn> damage = new AtomicReference<>();
@@ -56,6 +60,7 @@ public final class ReplayedSettings {
     public ReplayedSettings(RestorePlan.Draft draft) {
         this.draft = draft;
         this.size = draft.segmentSize();
+        this.stored = ReplayedLog.of(draft).stored();
     }
 
     /**
@@ -130,14 +135,12 @@ public final class ReplayedSettings {
     }
 
     private Mono<StandbySettings> of(WalSegmentName segment) {
-        ObjectName name = draft.branch().objectOf(draft.system().system(), segment);
-        return draft.source()
-                .objects()
-                .facts(name)
-                .doOnNext(this::noteDamage)
-                .flatMap(facts -> Mono.justOrEmpty(ParameterChanges.of(facts)))
-                .switchIfEmpty(
-                        Mono.defer(() -> read.getAndIncrement() < MOST_READ ? read(segment, name) : Mono.empty()))
+        return stored.find(segment)
+                .doOnNext(form -> note(form.facts()))
+                .flatMap(form -> Mono.justOrEmpty(ParameterChanges.of(form.facts()))
+                        .switchIfEmpty(Mono.defer(() -> form.isEncrypted() || read.getAndIncrement() < MOST_READ
+                                ? read(segment)
+                                : Mono.empty())))
                 .onErrorResume(ReplayedSettings::isSkipped, why -> Mono.empty())
                 .switchIfEmpty(Mono.fromSupplier(() -> {
                     unknown.incrementAndGet();
@@ -145,7 +148,15 @@ public final class ReplayedSettings {
                 }));
     }
 
-    private void noteDamage(Facts facts) {
+    /** Returns whether {@link #find} has come across a record of pg_tde. */
+    public boolean hasSeenPgTde() {
+        return tde.get();
+    }
+
+    private void note(Facts facts) {
+        if (KeyChanges.firstRecord(facts).isPresent()) {
+            tde.set(true);
+        }
         LogFactsField.of(facts).stream()
                 .flatMap(found -> found.damage().stream())
                 .filter(lsn -> !lsn.isBefore(draft.backup().redo()) && lsn.isBefore(end()))
@@ -153,13 +164,13 @@ public final class ReplayedSettings {
                         damage.accumulateAndGet(lsn, (one, other) -> one == null || other.isBefore(one) ? other : one));
     }
 
-    private Mono<StandbySettings> read(WalSegmentName segment, ObjectName name) {
+    private Mono<StandbySettings> read(WalSegmentName segment) {
         CheckWal check = new CheckWal(new SegmentCheck(
                 segment,
                 SegmentCheck.Extent.WHOLE,
                 draft.system().system().value(),
                 TimelineHistory.assumed(segment.timeline())));
-        return Buffers.drained(check.apply(draft.source().objects().file(name, size.bytes(), facts -> {})))
+        return Buffers.drained(check.apply(stored.content(segment, size)))
                 .then(check.report())
                 .flatMap(report -> Mono.justOrEmpty(ParameterChanges.of(report)));
     }

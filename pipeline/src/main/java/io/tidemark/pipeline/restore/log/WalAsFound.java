@@ -1,27 +1,24 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
 
-import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.stage.CheckWal;
-import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.tde.AsFoundKeys;
 import io.tidemark.pipeline.tde.AsFoundSegment;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.PrincipalKeys;
-import io.tidemark.pipeline.wal.SegmentCheck;
+import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -44,9 +41,6 @@ import reactor.core.publisher.Mono;
  */
 public final class WalAsFound {
     private static final int AT_ONCE = 16;
-    /** The first page shows whether the keys fit. */
-    private static final int BEGINNING_BYTES = 8192;
-
     private final RestoreSource source;
     private final SystemIdentifier system;
     private final PrincipalKeys principals;
@@ -139,35 +133,8 @@ public final class WalAsFound {
                         .flatMap(closed -> closed.isEmpty() ? Mono.empty() : Mono.error(refused(closed))));
     }
 
-    /** Returns the keys for these segments. The caller closes them. */
-    public AsFoundKeys keys() {
+    private AsFoundKeys keys() {
         return new AsFoundKeys(new CaptureReader(source.objects(), system), principals);
-    }
-
-    /**
-     * Emits the decrypted content of a segment, from the first of its objects that can be opened. The buffers are given. Empty
-     * if there is no such object. The content is not checked.
-     */
-    public Flux<ByteBuf> opened(WalSegmentName segment, AsFoundKeys keys) {
-        return Flux.fromIterable(segments.getOrDefault(segment, List.of()))
-                .transform(inTurn(
-                        found -> begins(found, keys)
-                                .thenReturn(found)
-                                .onErrorResume(WalAsFound::isClosed, why -> Mono.empty()),
-                        1))
-                .next()
-                .flatMapMany(found -> opened(found, keys));
-    }
-
-    private Flux<ByteBuf> opened(AsFoundSegment found, AsFoundKeys keys) {
-        return keys.of(found)
-                .flatMapMany(opening -> new WalCipherStage(opening.wal(), found.segment(), found.size())
-                        .open(source.objects()
-                                .file(found.objectName(), found.size().bytes(), facts -> {})));
-    }
-
-    private static boolean isClosed(Throwable why) {
-        return why instanceof KeysFailed || isDamage(why);
     }
 
     /** A segment, and why none of its objects can be opened. */
@@ -175,38 +142,9 @@ public final class WalAsFound {
 
     /** Empty if one of the objects can be opened. */
     private Mono<Closed> closed(WalSegmentName segment, AsFoundKeys keys) {
-        return Flux.fromIterable(segments.getOrDefault(segment, List.of()))
-                .transform(inTurn(
-                        found -> begins(found, keys)
-                                .then(Mono.just(Optional.<Throwable>empty()))
-                                .onErrorResume(WalAsFound::isClosed, why -> Mono.just(Optional.of(why))),
-                        1))
-                .takeUntil(Optional::isEmpty)
-                .collectList()
-                .filter(tried -> tried.stream().allMatch(Optional::isPresent))
-                .flatMap(tried -> Mono.justOrEmpty(
-                        tried.stream().flatMap(Optional::stream).findFirst()))
-                .map(why -> new Closed(segment, why));
-    }
-
-    private Mono<Void> begins(AsFoundSegment found, AsFoundKeys keys) {
-        SegmentCheck check = new SegmentCheck(
-                found.segment(),
-                Extent.WHOLE,
-                system.value(),
-                TimelineHistory.assumed(found.segment().timeline()));
-        return opened(found, keys)
-                .transform(new CheckWal(check)::apply)
-                .map(WalAsFound::released)
-                .scan(0L, Long::sum)
-                .takeUntil(read -> read >= BEGINNING_BYTES)
-                .then();
-    }
-
-    private static long released(ByteBuf given) {
-        long bytes = given.readableBytes();
-        given.release();
-        return bytes;
+        return SegmentDecryption.firstReadable(source.objects(), requireNonNull(segments.get(segment)), keys)
+                .then(Mono.<Closed>empty())
+                .onErrorResume(Unreadable::isDamagedOrWithoutKey, why -> Mono.just(new Closed(segment, why)));
     }
 
     private static TidemarkException refused(List<Closed> closed) {

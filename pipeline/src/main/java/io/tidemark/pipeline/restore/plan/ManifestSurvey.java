@@ -53,6 +53,10 @@ public final class ManifestSurvey {
     private final Map<String, ManifestLine.StoredFile> shared = new HashMap<>();
     private final EncryptedFiles encrypted = new EncryptedFiles();
     private final Set<String> namesAtTop = new HashSet<>();
+    /** pg_tde's files in a backup without captures: it was loaded, and had no principal key yet. */
+    private final List<ManifestLine.StoredFile> uncaptured = new ArrayList<>();
+
+    private final Set<FilePath> notWanted = new HashSet<>();
     private int entriesAtTop;
     private long files;
     private long bytes;
@@ -212,7 +216,34 @@ public final class ManifestSurvey {
      * anew.
      */
     public boolean isRestored(ManifestLine.Entry entry) {
-        return RestoredPaths.isRestored(entry) && !isReplaced(entry);
+        return RestoredPaths.isRestored(entry) && !isReplaced(entry) && !notWanted.contains(entry.path());
+    }
+
+    /**
+     * Says that the restore writes pg_tde's files, because pg_tde was set up after the backup.
+     */
+    void addKeyFiles() {
+        uncaptured.forEach(this::leaveOut);
+        if (!directories.containsKey(RestoredPaths.KEY_FILES)) {
+            entry(new ManifestLine.StoredDirectory(
+                    RestoredPaths.KEY_FILES,
+                    header().directoryMode(),
+                    header().stop().time()));
+        }
+    }
+
+    List<ManifestLine.StoredFile> uncapturedKeyFiles() {
+        return uncaptured;
+    }
+
+    /** Says that a small file of the backup is not restored. */
+    void leaveOut(ManifestLine.StoredFile file) {
+        if (notWanted.add(file.path())) {
+            count(file.path(), -1);
+            files--;
+            bytes -= file.size();
+            steps--;
+        }
     }
 
     /** The restored server gets new key files of pg_tde. */
@@ -235,7 +266,7 @@ public final class ManifestSurvey {
             return;
         }
         requireOwnName(path);
-        count(path);
+        count(path, 1);
         if (SmallConfiguration.isName(path)) {
             configurationNames.add(path);
         }
@@ -272,20 +303,23 @@ public final class ManifestSurvey {
         }
     }
 
-    private void count(FilePath path) {
+    private void count(FilePath path, int more) {
         if (path.isAtTop()) {
-            entriesAtTop++;
+            entriesAtTop += more;
             // a cluster has some thirty entries there
             if (namesAtTop.size() < MAX_SHARED) {
                 namesAtTop.add(path.name());
             }
         } else {
-            entries.merge(RestoredPaths.directoryOf(path), 1, Integer::sum);
+            entries.merge(RestoredPaths.directoryOf(path), more, Integer::sum);
         }
     }
 
     private void file(ManifestLine.StoredFile file) {
         encrypted.accept(file);
+        if (RestoredPaths.isKeyFile(file.path()) && uncaptured.size() < MAX_SHARED) {
+            uncaptured.add(file);
+        }
         if (file.path().equals(RestoredPaths.AUTO_CONF)) {
             configuration.add(file);
         } else if (file.path().equals(RestoredPaths.CONF)) {

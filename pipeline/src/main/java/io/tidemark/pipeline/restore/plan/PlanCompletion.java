@@ -18,7 +18,6 @@ import io.tidemark.pipeline.restore.directory.InterruptedRestore;
 import io.tidemark.pipeline.restore.directory.KeptWal;
 import io.tidemark.pipeline.restore.directory.OldDirectory;
 import io.tidemark.pipeline.restore.directory.OldWalCheck;
-import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.directory.ReplacedCluster;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
@@ -89,7 +88,6 @@ public final class PlanCompletion {
     /**
      * What was read from the repository for the second half.
      *
-     * @param keys null for a cluster that pg_tde does not encrypt
      * @param configuration the text of the configuration files, in which later ones override earlier ones; null if they cannot
      *     be read now
      * @param replayed the settings that the replay of the WAL needs
@@ -99,7 +97,7 @@ public final class PlanCompletion {
      */
     record Contents(
             ManifestSurvey survey,
-            @Nullable PlannedKeys keys,
+            KeyPlanning.Outcome tde,
             @Nullable List<String> configuration,
             DatabaseChoice databases,
             ReplayedSettings.Found replayed,
@@ -152,23 +150,24 @@ public final class PlanCompletion {
 
     private Mono<Contents> contents(RestorePlan.Draft draft, ManifestSurvey survey) {
         SmallFiles small = new SmallFiles(draft, survey, cpu);
-        return keys.plan(draft, survey, small)
-                .flatMap(planned -> Mono.zip(
-                                configuration(small),
-                                small.databases(request.databases()),
-                                new ReplayedSettings(draft).find(small.control()),
-                                new LastTransaction(
-                                                ReplayedLog.of(draft),
-                                                draft.backup(),
-                                                draft.wal().end(draft.segmentSize()))
-                                        .replacementFor(request))
-                        .map(read -> new Contents(
-                                survey,
-                                planned.orElse(null),
-                                read.getT1().orElse(null),
-                                read.getT2(),
-                                read.getT3(),
-                                read.getT4().orElse(null))))
+        ReplayedSettings settings = new ReplayedSettings(draft);
+        return settings.find(small.control())
+                .flatMap(replayed -> keys.plan(draft, survey, small, settings)
+                        .flatMap(tde -> Mono.zip(
+                                        configuration(small),
+                                        small.databases(request.databases()),
+                                        new LastTransaction(
+                                                        ReplayedLog.of(draft),
+                                                        draft.backup(),
+                                                        draft.wal().end(draft.segmentSize()))
+                                                .replacementFor(request))
+                                .map(read -> new Contents(
+                                        survey,
+                                        tde,
+                                        read.getT1().orElse(null),
+                                        read.getT2(),
+                                        replayed,
+                                        read.getT3().orElse(null)))))
                 .delayUntil(contents -> requireUndamaged(draft, contents.replayed()));
     }
 
@@ -220,16 +219,16 @@ public final class PlanCompletion {
                 new RestoreMarker(draft.backup().label(), root.toString(), clock.instant(), request.onto()),
                 before);
         TargetDirectory.Start start = start(check, survey, places);
-        requireNotEncrypted(survey, start);
-        requireNotEncrypted(survey, contents.databases());
+
         check.requireNotProduction(root, contents.databases().leftOut().values());
-        ReplacedCluster old = ReplacedCluster.of(check, start, places, survey, wal);
+        ReplacedCluster old = ReplacedCluster.of(
+                check, start, places, survey, wal, contents.tde().rings());
         requireSpace(root, survey, contents.databases(), start);
 
         ServerPlan server = new ServerPlan(request, draft, contents);
         server.addRecovery(restoreCommand, repositories, end);
         server.keepUntilArchived(wal);
-        server.addNeededByReplay(present(root), wal.needed());
+        server.addNeededByReplay(OldDirectory.clustersAt(request, root), wal.needed());
         server.addTablespacesAndDatabases(end);
         failures.forEach(why -> server.note("a repository was left out: " + why.getMessage()));
         server.addNotes(PlanNotes.of(request, draft, survey, start, old.files()));
@@ -246,7 +245,7 @@ public final class PlanCompletion {
                 repositories,
                 server.settings(),
                 server.notes(),
-                contents.keys(),
+                contents.tde().keys(),
                 contents.databases(),
                 old);
     }
@@ -267,15 +266,6 @@ public final class PlanCompletion {
         return start;
     }
 
-    /** The clusters in the place of the restore whose last WAL recovery may replay. */
-    private List<Path> present(Path root) throws IOException {
-        return switch (request.onto()) {
-            case NOTHING -> List.of();
-            case STOPPED_CLUSTER -> List.of(root);
-            case RENAMED_CLUSTER -> RenamedCluster.clustersAt(root);
-        };
-    }
-
     /** Checks the WAL that the backup of a stopped directory needs to start: it must lie in the backup or in the repository. */
     private static void requireOwnWal(RestorePlan.Draft draft, ManifestSurvey survey) {
         Header backup = draft.backup();
@@ -291,23 +281,6 @@ public final class PlanCompletion {
                 throw new IntegrityFailed("missing: WAL " + segment + ", which backup " + backup.label()
                         + " needs and has not, nor has the repository");
             }
-        }
-    }
-
-    /** Pages in the existing cluster are encrypted with keys that the restored cluster does not get, so no page could stay. */
-    private static void requireNotEncrypted(ManifestSurvey survey, TargetDirectory.Start start) {
-        if (start == TargetDirectory.Start.STOPPED_CLUSTER && survey.encrypted().isKnown()) {
-            throw new RefusedForSafety(
-                    "the backup is of a cluster that pg_tde encrypts: --delta cannot restore it over an existing one",
-                    "restore into a new directory, without --delta");
-        }
-    }
-
-    private static void requireNotEncrypted(ManifestSurvey survey, DatabaseChoice databases) {
-        if (!databases.leftOut().isEmpty() && survey.encrypted().isKnown()) {
-            throw new RefusedForSafety(
-                    "the backup is of a cluster that pg_tde encrypts: --database cannot leave databases of it out",
-                    "restore all of it, without --database");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeyPlan;
 import io.tidemark.pipeline.restore.tde.KeyPreparation;
 import java.util.List;
@@ -10,8 +9,6 @@ import java.util.List;
  *
  * @param preparation gets the keys again when the plan is carried out
  * @param found what was found when the keys were tried
- * @param settings what recovery needs because of pg_tde
  * @param notes what the user should know about the restored server
  */
-public record PlannedKeys(
-        KeyPreparation preparation, KeyPlan found, List<ServerSetting> settings, List<String> notes) {}
+public record PlannedKeys(KeyPreparation preparation, KeyPlan found, List<String> notes) {}

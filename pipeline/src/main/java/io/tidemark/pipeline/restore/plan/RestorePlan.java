@@ -84,7 +84,6 @@ public record RestorePlan(
      *     target lies
      * @param lastArchived when the last segment of {@code wal} was archived; null if there is none
      * @param lastCommit when the last transaction in this WAL ended; null if none did, or if the WAL cannot be read
-     * @param firstAsFound the first segment on the way that is stored under pg_tde's encryption; null if there is none
      * @param asFound all segments that are stored under pg_tde's encryption
      * @param branch which content recovery follows, if WAL was archived with several contents
      * @param stop the record at which recovery stops, as far as the archived WAL tells it
@@ -100,7 +99,7 @@ public record RestorePlan(
             Lsn until,
             @Nullable Instant lastArchived,
             @Nullable Instant lastCommit,
-            @Nullable WalSegmentName firstAsFound,
+
             WalAsFound asFound,
             WalBranch branch,
             RecoveryStop stop,
@@ -121,7 +120,6 @@ public record RestorePlan(
                     until,
                     lastArchived,
                     lastCommit,
-                    firstAsFound,
                     asFound,
                     branch,
                     other,

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BackupElsewhere;
 import io.tidemark.pipeline.restore.branch.BranchChoice;
 import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.directory.WalSurvey;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
@@ -65,6 +66,7 @@ public final class RestorePlanner {
     private final RestoreSource source;
     private final RestoreRequest request;
     private final PrincipalKeys principals;
+    private final OldKeys oldKeys;
     private final CatalogReader catalog;
     private final HistoryChoice histories;
     private final ClusterReader reader;
@@ -82,9 +84,11 @@ public final class RestorePlanner {
             RestoreSource source,
             RestoreRequest request,
             PrincipalKeys principals,
+            OldKeys oldKeys,
             Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere,
             Scheduler files) {
         this.files = files;
+        this.oldKeys = oldKeys;
         this.elsewhere = elsewhere;
         this.source = source;
         this.request = request;
@@ -114,7 +118,7 @@ public final class RestorePlanner {
     /** Adds the segments and timelines that only the cluster has which the restore replaces. */
     private Mono<StoredCluster> withOldWal(StoredCluster cluster) {
         Header newest = cluster.backups().get(cluster.backups().size() - 1);
-        return new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), files)
+        return new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), oldKeys, files)
                 .run()
                 .map(found -> {
                     cluster.system().add(found, cluster.segmentSize());
@@ -164,7 +168,7 @@ public final class RestorePlanner {
     private Mono<RestorePlan.Draft> onTimelineOfTarget(StoredCluster cluster, WalAsFound asFound) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         return Flux.fromIterable(new TargetChoice(timelines, cluster.backups(), request).searchedForTransaction())
-                .transform(inTurn(timeline -> TransactionPlace.on(timeline, source, request, cluster, asFound)))
+                .transform(inTurn(timeline -> TransactionPlace.on(timeline, source, request, cluster)))
                 .collectList()
                 .flatMap(places -> Mono.justOrEmpty(
                         places.isEmpty() ? Optional.<TimelineId>empty() : TransactionPlace.only(places)))
@@ -200,7 +204,7 @@ public final class RestorePlanner {
                 .then(Mono.defer(
                         () -> new BranchChoice(source, aimed, cluster.system(), timelines, choice).along(reach, until)))
                 .map(branch -> branch.withHistories(histories.contents(choice.path())))
-                .flatMap(branch -> position(cluster, aimed.target(), choice, branch, asFound)
+                .flatMap(branch -> position(cluster, aimed.target(), choice, branch)
                         .flatMap(position -> chooseAndCheck(cluster, aimedAt(position, choice), choice.why(), asFound))
                         .switchIfEmpty(Mono.defer(() -> checked(cluster, aimed, timelines, choice, branch, asFound)
                                 .flatMap(draft -> withBackupBeforeStop(cluster, draft)))))
@@ -231,24 +235,20 @@ public final class RestorePlanner {
      * found, but may lie in WAL that is missing.
      */
     private Mono<Lsn> position(
-            StoredCluster cluster,
-            RecoveryTarget target,
-            TargetChoice.Choice choice,
-            WalBranch branch,
-            WalAsFound asFound) {
+            StoredCluster cluster, RecoveryTarget target, TargetChoice.Choice choice, WalBranch branch) {
         if (!TargetSearch.isNeededFor(target)) {
             return Mono.empty();
         }
         TargetSearch search = new TargetSearch(
-                log(cluster, choice, branch, asFound),
+                log(cluster, choice, branch),
                 cluster.redosOn(choice.path()),
                 branch.wal().end(cluster.segmentSize()));
         boolean all = branch.wal().through() != null && branch.wal().gaps().isEmpty();
         return search.find(target).switchIfEmpty(all ? search.refusal(target) : Mono.empty());
     }
 
-    private ReplayedLog log(StoredCluster cluster, TargetChoice.Choice choice, WalBranch branch, WalAsFound asFound) {
-        return new ReplayedLog(source, cluster.system(), cluster.segmentSize(), choice.path(), branch, asFound);
+    private ReplayedLog log(StoredCluster cluster, TargetChoice.Choice choice, WalBranch branch) {
+        return new ReplayedLog(source, cluster.system(), cluster.segmentSize(), choice.path(), branch);
     }
 
     /**
@@ -301,9 +301,9 @@ public final class RestorePlanner {
                 .filter(fork -> !timelines.isAbandoned(fork))
                 .toList();
         LastTransaction last =
-                new LastTransaction(log(cluster, choice, branch, asFound), choice.backup(), wal.end(timelines.size()));
-        StopSearch stop = new StopSearch(
-                log(cluster, choice, branch, asFound), aimed, choice.backup(), wal.end(timelines.size()));
+                new LastTransaction(log(cluster, choice, branch), choice.backup(), wal.end(timelines.size()));
+        StopSearch stop =
+                new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), wal.end(timelines.size()));
         return withoutGap(proof, last)
                 .then(Mono.defer(() -> reached(last)))
                 .doOnNext(reached -> proof.requireAtLeast(reached.orElse(null)))
@@ -327,7 +327,6 @@ public final class RestorePlanner {
                                 proof.until(),
                                 archived.orElse(null),
                                 ended.map(LastTransaction.End::time).orElse(null),
-                                closed.isEmpty() ? null : closed.get(0),
                                 asFound,
                                 branch,
                                 found,

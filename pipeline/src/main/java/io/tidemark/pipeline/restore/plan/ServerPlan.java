@@ -100,12 +100,13 @@ final class ServerPlan {
 
     /**
      * Returns whether archive-get may fail for a segment behind the target. PostgreSQL reads ahead and asks for such a segment
-     * although the target does not need it, and the error would end the recovery before the target. Source: PostgreSQL 17,
+     * although the target does not need it, and the error would end the recovery before the target. Nor may it fetch WAL in plain that the origin has encrypted. Source: PostgreSQL 17,
      * {@code XLogPrefetcherNextBlock}.
      */
     private boolean mayFailBehindTarget() {
         WalSegmentSize size = draft.segmentSize();
         return !draft.wal().gaps().isEmpty()
+                || contents.tde().isEncryptedLater()
                 || draft.asFound().segments().stream()
                         .anyMatch(segment -> !segment.start(size).isBefore(draft.until()));
     }
@@ -165,13 +166,15 @@ final class ServerPlan {
 
     /** Adds what a server needs on which pg_tde encrypts data. */
     void addKeys() {
-        PlannedKeys planned = contents.keys();
+        settings.addAll(contents.tde().settings());
+        PlannedKeys planned = contents.tde().keys();
         if (planned == null) {
+            notes.addAll(contents.tde().notes());
             return;
         }
         notes.addAll(planned.found().notes());
         notes.addAll(planned.notes());
-        settings.addAll(planned.settings());
+
         if (planned.found().wal() == KeyPlan.Wal.PLAIN_AS_ASKED) {
             // a recycled segment keeps its old content, here unencrypted rows, until the server writes over it
             settings.add(new ServerSetting("wal_recycle", "off"));

@@ -14,7 +14,6 @@ import io.tidemark.pipeline.restore.history.Timelines;
 import io.tidemark.pipeline.restore.history.WalReach;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
-import io.tidemark.pipeline.restore.log.WalAsFound;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +36,7 @@ record TransactionPlace(
 
     /** Searches the request's transaction on the way to one timeline. */
     static Mono<TransactionPlace> on(
-            TimelineId timeline,
-            RestoreSource source,
-            RestoreRequest request,
-            ClusterReader.StoredCluster cluster,
-            WalAsFound asFound) {
+            TimelineId timeline, RestoreSource source, RestoreRequest request, ClusterReader.StoredCluster cluster) {
         RestoreRequest along = request.withTimeline(timeline);
         Timelines timelines = cluster.timelines();
         TargetChoice.Choice choice = new TargetChoice(timelines, cluster.backups(), along).choose();
@@ -51,8 +46,7 @@ record TransactionPlace(
         return new BranchChoice(source, along, cluster.system(), timelines, choice)
                 .along(reach, reach.end(timelines.size()))
                 .flatMap(branch -> {
-                    ReplayedLog log =
-                            new ReplayedLog(source, cluster.system(), timelines.size(), path, branch, asFound);
+                    ReplayedLog log = new ReplayedLog(source, cluster.system(), timelines.size(), path, branch);
                     boolean all = branch.wal().gaps().isEmpty();
                     return new TargetSearch(
                                     log, cluster.redosOn(path), branch.wal().end(timelines.size()))

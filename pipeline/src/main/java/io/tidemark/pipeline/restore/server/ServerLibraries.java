@@ -19,9 +19,19 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
     /** The oldest PostgreSQL that pg_tde 2.2.1 supports. */
     private static final int FIRST_MAJOR = 16;
 
-    /** Returns whether the origin had loaded pg_tde. */
-    public static boolean hadPgTde(Header backup) {
-        return hasPgTde(backup.libraries());
+    /** Does the same as {@link #of} for a server that certainly needs pg_tde, although the origin may have loaded it only later. */
+    public static ServerLibraries adding(Header backup, List<String> files) {
+        String written = AutoConf.line(SETTING, files).map(AutoConf::value).orElse(null);
+        String loaded = backup.libraries();
+        if (hasPgTde(written) || hasPgTde(loaded)) {
+            return of(backup, files);
+        }
+        String others = loaded != null ? loaded : written != null ? written : "";
+        String all = others.isBlank() ? PG_TDE : others + ", " + PG_TDE;
+        return new ServerLibraries(
+                List.of(new ServerSetting(SETTING, all)),
+                List.of("the origin has loaded pg_tde after the backup, and recovery needs it: " + SETTING
+                        + " is set to '" + all + "' in postgresql.auto.conf. Add what else the origin has loaded"));
     }
 
     /**
@@ -43,7 +53,7 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
                     + " or newer: a server without it damages the encrypted relations");
         }
         String value = AutoConf.line(SETTING, files).orElse(null);
-        if (hasPgTde(value)) {
+        if (value != null && hasPgTde(AutoConf.value(value))) {
             return new ServerLibraries(settings, notes);
         }
         if (loaded != null && hasPgTde(loaded)) {

@@ -1,8 +1,11 @@
 package io.tidemark.pipeline.restore.tde;
 
+import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.relation.RelationCipher;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -19,11 +22,23 @@ final class CipherPool<C> {
         this.wiping = wiping;
     }
 
+    /** @param key lent until the pool is closed */
+    static CipherPool<RelationCipher> of(InternalKey key) {
+        return new CipherPool<>(() -> new RelationCipher(key), RelationCipher::close);
+    }
+
     void with(Consumer<C> work) {
+        var unused = get(cipher -> {
+            work.accept(cipher);
+            return cipher;
+        });
+    }
+
+    <T> T get(Function<C, T> work) {
         C pooled = idle.poll();
         C cipher = pooled == null ? maker.get() : pooled;
         try {
-            work.accept(cipher);
+            return work.apply(cipher);
         } finally {
             idle.add(cipher);
         }

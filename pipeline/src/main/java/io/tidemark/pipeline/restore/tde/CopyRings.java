@@ -14,10 +14,12 @@ import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.tde.TdeFiles;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -38,20 +40,23 @@ import reactor.core.publisher.Mono;
  */
 public final class CopyRings {
     private final Path dataDirectory;
-    private final Backup backup;
+    private final Contents backup;
+    private final Contents present;
     private final SortedMap<FilePath, Ring> looked = new TreeMap<>();
     private @Nullable KeysFailed nowhere;
 
-    /** Reads small files of the backup that is restored. */
+    /** Reads small files of a data directory. */
     @FunctionalInterface
-    public interface Backup {
-        /** Emits the content, which is given. Empty if the backup has no such file. */
+    public interface Contents {
+        /** Emits the content, which is given. Empty if there is no such file. */
         Mono<byte[]> file(FilePath path);
     }
 
     /** Where the key ring comes from. */
     public enum Origin {
         BACKUP,
+        /** The directory that {@code --delta} writes over has it. It stays, because it may have keys that no backup has. */
+        PRESENT,
         /** The backup has no such key ring, and the restore makes it. */
         NONE
     }
@@ -74,8 +79,12 @@ public final class CopyRings {
      */
     public record Missing(ProviderFile.Provider provider, String key, CheckValue check) {}
 
-    /** @param dataDirectory the data directory of the copy, absolute */
-    public CopyRings(Path dataDirectory, Backup backup) {
+    /**
+     * @param dataDirectory the data directory of the copy, absolute
+     * @param present the files that stay in that directory
+     */
+    public CopyRings(Path dataDirectory, Contents backup, Contents present) {
+        this.present = present;
         this.dataDirectory = dataDirectory;
         this.backup = backup;
     }
@@ -92,10 +101,25 @@ public final class CopyRings {
      * Returns the path of a provider's key ring within the copy. Empty if it lies elsewhere, or if the provider is not a file.
      */
     private Optional<FilePath> path(ProviderFile.Provider provider) {
-        if (!(provider.options() instanceof FileOptions options)) {
-            return Optional.empty();
-        }
-        Path ring = dataDirectory.resolve(options.path()).normalize();
+        return provider.options() instanceof FileOptions options ? path(options.path()) : Optional.empty();
+    }
+
+    /** Returns the key rings within the copy that any provider in these files names. */
+    List<FilePath> namedIn(TdeFiles files) {
+        return files.providerOwners().stream()
+                .flatMap(owner -> files.providers(owner).stream())
+                .flatMap(file -> file.providers().stream())
+                .flatMap(provider -> path(provider).stream())
+                .toList();
+    }
+
+    /** Returns those of a server's paths that are within the copy. */
+    List<FilePath> ofServer(Collection<String> paths) {
+        return paths.stream().flatMap(path -> path(path).stream()).toList();
+    }
+
+    private Optional<FilePath> path(String ofServer) {
+        Path ring = dataDirectory.resolve(ofServer).normalize();
         return ring.startsWith(dataDirectory) && !ring.equals(dataDirectory)
                 ? Optional.of(FilePath.of(dataDirectory.relativize(ring).toString()))
                 : Optional.empty();
@@ -122,21 +146,24 @@ public final class CopyRings {
      * Emits the records that must be added to each key ring. They are given and secret. Fails with {@link KeysFailed} if a key
      * cannot be had any more.
      */
-    static Mono<SortedMap<FilePath, byte[]>> records(SortedMap<FilePath, Ring> rings, PrincipalKeys origins) {
+    Mono<SortedMap<FilePath, byte[]>> records(SortedMap<FilePath, Ring> rings, PrincipalKeys origins) {
         return Flux.fromIterable(rings.entrySet())
                 .transform(inTurn(
-                        ring -> records(ring.getValue().missing(), origins)
+                        ring -> records(ring.getKey(), ring.getValue().missing(), origins)
                                 .map(records -> Map.entry(ring.getKey(), records)),
                         1))
                 .collect(TreeMap::new, (all, ring) -> all.put(ring.getKey(), ring.getValue()));
     }
 
-    private static Mono<byte[]> records(List<Missing> missing, PrincipalKeys origins) {
+    private Mono<byte[]> records(FilePath ring, List<Missing> missing, PrincipalKeys origins) {
         return Flux.fromIterable(missing)
                 .transform(inTurn(
-                        one -> origins.fetch(
+                        one -> keyIn(backup, ring, one.key())
+                                .filter(key -> key.check().equals(one.check()))
+                                .doOnDiscard(FetchedKey.class, FetchedKey::close)
+                                .switchIfEmpty(origins.fetch(
                                         one.provider(),
-                                        KeyReference.named(one.key()).withCheck(one.check()))
+                                        KeyReference.named(one.key()).withCheck(one.check())))
                                 .map(key -> {
                                     try (key) {
                                         return KeyRing.record(one.key(), key.bytes());
@@ -148,6 +175,28 @@ public final class CopyRings {
                     Arrays.fill(record, (byte) 0);
                 })
                 .map(ByteArrayOutputStream::toByteArray);
+    }
+
+    private static Mono<FetchedKey> keyIn(Contents files, FilePath ring, String name) {
+        return files.file(ring).flatMap(content -> Mono.justOrEmpty(found(ring, content, name)));
+    }
+
+    /**
+     * Returns the first key of this name, as the server does. Ignores half a record at the end, which pg_tde was adding
+     * while the backup read the ring.
+     */
+    private static Optional<FetchedKey> found(FilePath path, byte[] content, String name) {
+        byte[] whole = Arrays.copyOf(content, KeyRing.wholeBytes(content.length));
+        try (KeyRing ring = KeyRing.read(whole)) {
+            return ring.named(name).stream()
+                    .findFirst()
+                    .map(hit -> new FetchedKey(hit.key().duplicate(), hit.name(), null, KeyState.NOT_KEPT));
+        } catch (MalformedKey damaged) {
+            throw new KeysFailed("the key ring '" + path + "' is damaged: " + damaged.getMessage(), damaged);
+        } finally {
+            Arrays.fill(whole, (byte) 0);
+            Arrays.fill(content, (byte) 0);
+        }
     }
 
     /** Gets keys as the copy will: from the key ring in the copy, and only then from where the origin's keys come. */
@@ -169,34 +218,19 @@ public final class CopyRings {
 
         @Override
         public Mono<FetchedKey> fetch(KeyReference reference) {
-            return backup.file(path)
-                    .doOnSuccess(content -> looked.putIfAbsent(
-                            path, new Ring(content == null ? Origin.NONE : Origin.BACKUP, List.of())))
-                    .flatMap(content -> Mono.justOrEmpty(found(content, reference)))
+            String name = Objects.requireNonNull(reference.key());
+            return present.file(path)
+                    .doOnNext(content -> looked.putIfAbsent(path, new Ring(Origin.PRESENT, List.of())))
+                    .switchIfEmpty(Mono.defer(() -> backup.file(path)
+                            .doOnSuccess(content -> looked.putIfAbsent(
+                                    path, new Ring(content == null ? Origin.NONE : Origin.BACKUP, List.of())))))
+                    .flatMap(content -> Mono.justOrEmpty(found(path, content, name)))
                     .switchIfEmpty(Mono.defer(() -> elsewhere(reference)));
         }
 
-        /**
-         * Returns the first key of this name, as the server does. Ignores half a record at the end, which pg_tde was adding
-         * while the backup read the ring.
-         */
-        private Optional<FetchedKey> found(byte[] content, KeyReference reference) {
-            byte[] whole = Arrays.copyOf(content, KeyRing.wholeBytes(content.length));
-            try (KeyRing ring = KeyRing.read(whole)) {
-                return ring.named(Objects.requireNonNull(reference.key())).stream()
-                        .findFirst()
-                        .map(hit -> new FetchedKey(hit.key().duplicate(), hit.name(), null, KeyState.NOT_KEPT));
-            } catch (MalformedKey damaged) {
-                throw new KeysFailed(
-                        "the key ring '" + path + "' in the backup is damaged: " + damaged.getMessage(), damaged);
-            } finally {
-                Arrays.fill(whole, (byte) 0);
-                Arrays.fill(content, (byte) 0);
-            }
-        }
-
         private Mono<FetchedKey> elsewhere(KeyReference reference) {
-            return Mono.defer(() -> origins.of(provider).fetch(reference))
+            return keyIn(backup, path, String.valueOf(reference.key()))
+                    .switchIfEmpty(Mono.defer(() -> origins.of(provider).fetch(reference)))
                     .doOnNext(key -> add(new Missing(provider, String.valueOf(reference.key()), key.check())))
                     .onErrorMap(KeysFailed.class, why -> {
                         KeysFailed failed = new KeysFailed(

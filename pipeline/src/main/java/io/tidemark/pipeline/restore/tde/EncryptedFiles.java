@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
@@ -11,7 +12,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What pg_tde encrypts in a backup, collected while the manifest is read. Memory grows with the number of encrypted relations.
@@ -22,6 +25,8 @@ public final class EncryptedFiles {
     private final Map<Capture, Set<RelFileLocator>> opened = new LinkedHashMap<>();
     private final Set<RelFileLocator> asFound = new HashSet<>();
     private final StoredRelations stored = new StoredRelations();
+    private final Set<Long> databases = new HashSet<>();
+    private @Nullable FilePath undecryptable;
     private int walAsFound;
 
     /** Adds a capture. The manifest names them in the order in which they were made, and before the files. */
@@ -34,11 +39,15 @@ public final class EncryptedFiles {
         Capture key = file.tdeKey();
         if (relation != null && isKnown()) {
             stored.add(relation.locator());
+            databases.add(relation.locator().database());
         }
         if (relation != null && key != null) {
             opened.computeIfAbsent(key, capture -> new HashSet<>()).add(relation.locator());
         } else if (relation != null && file.state() == FileState.AS_FOUND) {
             asFound.add(relation.locator());
+            if (undecryptable == null && file.checksums().badBlocks() > 0) {
+                undecryptable = file.path();
+            }
         } else if (file.state() == FileState.AS_FOUND) {
             walAsFound++;
         }
@@ -50,6 +59,15 @@ public final class EncryptedFiles {
      */
     boolean hasFileOf(RelFileLocator relation) {
         return stored.has(relation);
+    }
+
+    boolean hasFilesOf(long database) {
+        return databases.contains(database);
+    }
+
+    /** Returns the first file that is stored encrypted because its key does not open its pages. */
+    Optional<FilePath> firstUndecryptable() {
+        return Optional.ofNullable(undecryptable);
     }
 
     /** Returns whether the backup has key files of pg_tde, so that the server gets new ones. */
@@ -84,10 +102,10 @@ public final class EncryptedFiles {
         return all;
     }
 
-    /** How many relations will be encrypted on the restored server. */
-    public int relations() {
+    /** The relations that will be encrypted on the restored server. */
+    Set<RelFileLocator> all() {
         Set<RelFileLocator> all = allOpened();
         all.addAll(asFound);
-        return all.size();
+        return all;
     }
 }

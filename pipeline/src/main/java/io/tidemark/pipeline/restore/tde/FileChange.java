@@ -6,8 +6,11 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -33,8 +36,32 @@ public interface FileChange extends AutoCloseable {
      */
     void apply(byte[] bytes, int from, int length, long offset);
 
+    /** Returns how the pages of an existing file are compared with the backup's; null if they cannot be. */
+    default @Nullable PageComparison comparison() {
+        return null;
+    }
+
     @Override
     void close();
+
+    /** Compares the pages of an existing file, which are changed on the disk, with the plain ones of the backup. Thread-safe. */
+    interface PageComparison {
+        /**
+         * @param page a whole page as it is on the disk, lent
+         * @param number of the page in its file
+         * @param isWanted whether a plain page is the one of the backup
+         */
+        Found compare(byte[] page, long number, Predicate<ByteBuffer> isWanted);
+    }
+
+    /** What a page of an existing file is. */
+    enum Found {
+        /** The page may stay. */
+        RIGHT,
+        /** The page had the right content under another key. The array now holds what must be written. */
+        ENCRYPTED_AGAIN,
+        WRONG
+    }
 
     /** Decides for each file of a backup how it is changed. */
     interface Choice {

@@ -1,16 +1,45 @@
 package io.tidemark.pipeline.restore.tde;
 
+import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.failure.UsageError;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the user has asked about the keys of a cluster that pg_tde encrypts.
  *
  * @param principalKey all keys are wrapped again with this key; null to keep the origin's principal keys
+ * @param internalKeys null if each relation keeps its key
  */
-public record KeyChoice(@Nullable Named principalKey, Wal wal) {
+public record KeyChoice(
+        @Nullable Named principalKey, Wal wal, @Nullable NewKeys internalKeys) {
     /** The default: as on the origin. */
     public static final KeyChoice ORIGINS = new KeyChoice(null, Wal.AS_ON_ORIGIN);
+
+    public KeyChoice(@Nullable Named principalKey, Wal wal) {
+        this(principalKey, wal, null);
+    }
+
+    /** Returns the cipher that the user has asked for; null if there is none. */
+    InternalKey.@Nullable Cipher cipher() {
+        return internalKeys == null ? null : internalKeys.cipher();
+    }
+
+    /**
+     * Every encrypted relation gets a new internal key.
+     *
+     * @param cipher null if each one keeps its cipher
+     */
+    public record NewKeys(InternalKey.@Nullable Cipher cipher) {
+        /** Also takes pg_tde's own spelling, {@code aes_256}. */
+        public static NewKeys parse(String cipher) {
+            return switch (cipher.strip().toLowerCase(Locale.ROOT).replaceAll("[-_]", "")) {
+                case "aes128" -> new NewKeys(InternalKey.Cipher.AES_128);
+                case "aes256" -> new NewKeys(InternalKey.Cipher.AES_256);
+                default -> throw new UsageError("--cipher '" + cipher + "', expected aes-128 or aes-256");
+            };
+        }
+    }
 
     /** Whether replayed WAL is encrypted on the disk. */
     public enum Wal {

@@ -2,16 +2,23 @@ package io.tidemark.pipeline.restore.tde;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a plan says about pg_tde. Not secret.
@@ -22,6 +29,9 @@ import java.util.stream.Collectors;
  * @param needed the principal keys that the server asks for when it starts and while it replays WAL
  * @param rings the key rings that the server reads in its own data directory, with the keys that they lack
  * @param notes what the user should know before the restore
+ * @param internalKeys null if the relations keep their keys
+ * @param settings the values of pg_tde's settings that the restored server needs, by name
+ * @param unwantedRings the key rings in the backup that are not restored, because they hold the origin's principal keys
  */
 public record KeyPlan(
         int relations,
@@ -29,7 +39,10 @@ public record KeyPlan(
         String versions,
         List<NeededKey> needed,
         SortedMap<FilePath, CopyRings.Ring> rings,
-        List<String> notes) {
+        List<String> notes,
+        KeyChoice.@Nullable NewKeys internalKeys,
+        Map<String, String> settings,
+        Set<FilePath> unwantedRings) {
     public KeyPlan {
         needed = List.copyOf(needed);
         notes = List.copyOf(notes);
@@ -53,8 +66,11 @@ public record KeyPlan(
             EncryptedFiles encrypted,
             RestoredKeys keys,
             List<NeededKey> needed,
-            ReplayedKeys replay,
-            SortedMap<FilePath, CopyRings.Ring> rings) {
+            LaterKeyFiles later,
+            CopyRings copyRings,
+            KeyChoice choice) {
+        ReplayedKeys replay = later.replay();
+        SortedMap<FilePath, CopyRings.Ring> rings = copyRings.ringsRead();
         TdeFiles files = keys.origin().files();
         Wal wal = keys.posture();
         List<String> notes = new ArrayList<>(keys.remarks());
@@ -77,14 +93,50 @@ public record KeyPlan(
         }
         rings.forEach((path, ring) -> {
             if (!ring.missing().isEmpty()) {
-                notes.add("the key ring '" + path
-                        + "' in the backup is older than principal keys that the server will ask"
+                notes.add("the key ring '" + path + "' in the "
+                        + (ring.origin() == CopyRings.Origin.PRESENT ? "directory" : "backup")
+                        + " is older than principal keys that the server will ask"
                         + " for, and gets them: "
                         + ring.missing().stream().map(CopyRings.Missing::key).collect(Collectors.joining(", ")));
             }
         });
         notes.addAll(aboutVersions(files.headers().values()));
-        return new KeyPlan(encrypted.relations(), wal, versions(files.headers().values()), needed, rings, notes);
+        Set<FilePath> unwanted = new TreeSet<>();
+        if (choice.internalKeys() != null && choice.principalKey() != null) {
+            unwanted.addAll(copyRings.namedIn(files));
+            unwanted.removeAll(copyRings.ofServer(keys.filesOfProviders().keySet()));
+        }
+        return new KeyPlan(
+                encrypted.all().size(),
+                wal,
+                versions(files.headers().values()),
+                needed,
+                rings,
+                notes,
+                choice.internalKeys(),
+                settings(keys, later, choice),
+                unwanted);
+    }
+
+    private static Map<String, String> settings(RestoredKeys keys, LaterKeyFiles later, KeyChoice choice) {
+        TdeFiles files = keys.origin().files();
+        Map<String, String> settings = new TreeMap<>();
+        boolean encrypts = later.latest().isEmpty()
+                ? files.encryptsWal() || later.replay().encrypted() != null
+                : later.encryptsWal();
+        if (encrypts && files.headers().containsKey(TdeFiles.WAL_KEYS)) {
+            settings.put(EncryptionSettings.WAL_ENCRYPT, "on");
+        }
+        InternalKey.Cipher cipher = choice.cipher();
+        // pg_tde has this setting since 2.2.
+        if (cipher != null
+                && files.headers().values().stream()
+                        .allMatch(header -> header.version().hasAes256())) {
+            settings.put(EncryptionSettings.CIPHER, cipher.toString());
+        } else if (cipher == null && (later.usesAes256() || keys.hasNewAes256())) {
+            settings.put(EncryptionSettings.CIPHER, InternalKey.Cipher.AES_256.toString());
+        }
+        return settings;
     }
 
     private static String versions(Collection<PrincipalKeyHeader> headers) {
@@ -118,7 +170,13 @@ public record KeyPlan(
     /** Returns the lines of the plan, without a heading. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        lines.add(relations + " encrypted relations; replayed WAL " + wal.words + "; key files " + versions);
+        lines.add(relations + " encrypted relations; replayed WAL " + wal.words
+                + (versions.isEmpty() ? "" : "; key files " + versions));
+        if (internalKeys != null) {
+            InternalKey.Cipher cipher = internalKeys.cipher();
+            lines.add("each relation gets a new internal key"
+                    + (cipher == null ? ", for the cipher that it has" : " for " + cipher));
+        }
         needed.forEach(key -> lines.add("principal key " + key.line()));
         return lines;
     }
@@ -129,6 +187,10 @@ public record KeyPlan(
         json.addProperty("relations", relations);
         json.addProperty("wal", wal == Wal.ENCRYPTED ? "encrypted" : "plain");
         json.addProperty("keyFiles", versions);
+        json.addProperty("newInternalKeys", internalKeys != null);
+        if (internalKeys != null && internalKeys.cipher() != null) {
+            json.addProperty("cipher", String.valueOf(internalKeys.cipher()));
+        }
         JsonArray keys = new JsonArray();
         needed.forEach(key -> keys.add(key.json()));
         json.add("principalKeys", keys);

@@ -5,9 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -59,17 +57,10 @@ public final class KeyPreparation {
      * @param from the beginning of the first segment that the server has or fetches
      * @param redo the position of the first record
      * @param stop the end of the WAL that the backup itself needs
-     * @param through the last timeline of the recovery
-     * @param encrypted a segment that was encrypted on the origin; null if none is known
+     * @param later what happened to the keys after the backup
      * @param tablespaces where tablespaces go that the WAL in the backup creates
      */
-    public record Replayed(
-            WalLocation from,
-            Lsn redo,
-            Lsn stop,
-            TimelineId through,
-            @Nullable WalSegmentName encrypted,
-            CreatedTablespaces tablespaces) {}
+    public record Replayed(WalLocation from, Lsn redo, Lsn stop, LaterKeyFiles later, CreatedTablespaces tablespaces) {}
 
     public KeyPreparation(
             EncryptedFiles encrypted,
@@ -95,18 +86,28 @@ public final class KeyPreparation {
      * for; and with {@code IntegrityFailed} if a capture of key files is missing or damaged.
      */
     private Mono<RestoredKeys> keys(CaptureReader captures) {
-        OriginFiles.Need need =
-                choice.principalKey() == null ? OriginFiles.Need.OF_PLAIN_RELATIONS : OriginFiles.Need.ALL;
-        return OriginKeys.read(captures, new KeyOpening(sources.origins()), encrypted, need)
+        return OriginKeys.read(
+                        captures,
+                        new KeyOpening(sources.origins()),
+                        encrypted,
+                        need(),
+                        files -> replayed.later().completed(files, choice.wal()))
                 .flatMap(origin -> Mono.defer(() -> restored(origin))
                         .doOnError(failed -> origin.close())
                         .doOnCancel(origin::close));
     }
 
+    private OriginFiles.Need need() {
+        if (choice.internalKeys() != null) {
+            return OriginFiles.Need.OF_ENCRYPTED_RELATIONS;
+        }
+        return choice.principalKey() == null ? OriginFiles.Need.OF_PLAIN_RELATIONS : OriginFiles.Need.ALL;
+    }
+
     /** Emits the keys for a run, together with the principal keys that the plan has found missing in the copy's key rings. */
     public Mono<RestoredKeys> keys(CaptureReader captures, KeyPlan plan) {
         return keys(captures)
-                .flatMap(keys -> CopyRings.records(plan.rings(), elsewhere)
+                .flatMap(keys -> rings.records(plan.rings(), elsewhere)
                         .map(records -> keys.withRings(plan.rings(), records))
                         .doOnError(failed -> keys.close())
                         .doOnCancel(keys::close));
@@ -116,15 +117,14 @@ public final class KeyPreparation {
      * Emits what the plan says. Gets all keys once and wipes them again, and finds out which principal keys the server will ask
      * for. Fails as {@link #keys}, and with {@link NotInThisVersion} if the WAL has a record that cannot be replayed under
      * another principal key.
-     *
-     * @param replay how the WAL changes the principal keys
      */
-    public Mono<KeyPlan> plan(CaptureReader captures, ReplayedKeys replay) {
+    public Mono<KeyPlan> plan(CaptureReader captures) {
+        ReplayedKeys replay = replayed.later().replay();
         return keys(captures)
                 .doOnNext(keys -> rings.forget())
                 .flatMap(keys -> needed(keys.origin().files(), replay)
                         .doOnNext(needed -> requireInRings())
-                        .map(needed -> KeyPlan.of(encrypted, keys, needed, replay, rings.ringsRead()))
+                        .map(needed -> KeyPlan.of(encrypted, keys, needed, replayed.later(), rings, choice))
                         .doFinally(end -> keys.close()));
     }
 
@@ -142,7 +142,14 @@ public final class KeyPreparation {
     private Mono<List<NeededKey>> needed(TdeFiles files, ReplayedKeys replay) {
         KeyChoice.Named other = choice.principalKey();
         if (other == null) {
-            return new NeededKeys(sources.origins(), files).of(replay.changes());
+            LaterKeyFiles later = replayed.later();
+            later.withoutProvider(files)
+                    .filter(change -> replay.unread().isEmpty())
+                    .ifPresent(change -> {
+                        throw withoutProvider(change);
+                    });
+            return new NeededKeys(sources.origins(), files, change -> later.providersAt(change, files))
+                    .of(replay.changes());
         }
         for (KeyChange change : replay.changes()) {
             if (change.what() == KeyChange.What.UNKNOWN) {
@@ -157,6 +164,13 @@ public final class KeyPreparation {
                 List.of(new NeededKey(all, PrincipalKeyHeader.Info.SERVER, other.provider(), other.key(), null)));
     }
 
+    private static KeysFailed withoutProvider(KeyChange change) {
+        return new KeysFailed(
+                "recovery would stop at " + change.lsn() + ", where the WAL changes to principal key \"" + change.name()
+                        + "\": neither the backup, nor the WAL, nor a later capture of pg_tde's files has its provider",
+                "choose a later backup, or --principal-key PROVIDER:NAME, which needs none of the origin's keys");
+    }
+
     private Mono<RestoredKeys> restored(OriginKeys origin) {
         if (encrypted.walAsFound() > 0 && origin.wal().isEmpty()) {
             return Mono.error(new KeysFailed(
@@ -165,23 +179,30 @@ public final class KeyPreparation {
                             + " and the server's principal key of then cannot be had",
                     "say where it is: cluster.<name>.tde.providers"));
         }
-        ReplayedWalEncryption posture = ReplayedWalEncryption.of(origin.files(), replayed, choice.wal());
+        ReplayedWalEncryption posture = ReplayedWalEncryption.of(origin.files(), replayed, choice);
+        NewInternalKeys fresh = choice.internalKeys() == null
+                ? null
+                : new NewInternalKeys(origin, encrypted, choice.cipher(), sources.random());
         KeyChoice.Named other = choice.principalKey();
-        return other == null ? underOrigins(origin, posture) : under(other, origin, posture);
+        Mono<RestoredKeys> keys =
+                other == null ? underOrigins(origin, fresh, posture) : under(other, origin, fresh, posture);
+        return fresh == null ? keys : keys.doOnError(failed -> fresh.close()).doOnCancel(fresh::close);
     }
 
-    private Mono<RestoredKeys> under(KeyChoice.Named named, OriginKeys origin, ReplayedWalEncryption posture) {
+    private Mono<RestoredKeys> under(
+            KeyChoice.Named named, OriginKeys origin, @Nullable NewInternalKeys fresh, ReplayedWalEncryption posture) {
         return NewPrincipalKey.fetch(named, sources).map(key -> {
             try (key) {
                 NewPrincipalKey.Placed placed = key.placed(origin.files().providers(PrincipalKeyHeader.Info.SERVER));
                 return made(
                         origin,
-                        encrypted.allOpened(),
+                        fresh,
+                        fresh == null ? encrypted.allOpened() : fresh.relations(),
                         PrincipalWrapping.under(
                                 key,
                                 placed,
                                 version(origin.files()),
-                                replayed.through(),
+                                replayed.later().through(),
                                 clock.instant(),
                                 sources.random()),
                         posture,
@@ -205,11 +226,15 @@ public final class KeyPreparation {
      * Keeps the origin's principal keys. Only a few of them are needed: the server's for the new WAL key, and a database's if
      * relations were dropped during the backup.
      */
-    private Mono<RestoredKeys> underOrigins(OriginKeys origin, ReplayedWalEncryption posture) {
-        Set<RelFileLocator> gone = new HashSet<>(encrypted.allOpened());
-        gone.removeAll(origin.wrapped());
+    private Mono<RestoredKeys> underOrigins(
+            OriginKeys origin, @Nullable NewInternalKeys fresh, ReplayedWalEncryption posture) {
+        Set<RelFileLocator> toWrap = new HashSet<>(fresh == null ? encrypted.allOpened() : fresh.relations());
+        if (fresh == null) {
+            toWrap.removeAll(origin.wrapped());
+        }
+        NewKeyFiles.Keep keep = fresh == null ? NewKeyFiles.Keep.AS_WRAPPED : NewKeyFiles.Keep.WRAPPED_ANEW;
         Set<String> files = new TreeSet<>();
-        gone.forEach(relation -> files.add(TdeFiles.relationKeysName(relation.database())));
+        toWrap.forEach(relation -> files.add(TdeFiles.relationKeysName(relation.database())));
         if (posture.cipher() != null) {
             files.add(TdeFiles.WAL_KEYS);
         }
@@ -220,7 +245,7 @@ public final class KeyPreparation {
                         file -> principalKey(origin, file)
                                 .doOnNext(key -> keys.put(file, key))
                                 .onErrorResume(KeysFailed.class, why -> {
-                                    if (choice.wal() != KeyChoice.Wal.PLAIN) {
+                                    if (choice.wal() != KeyChoice.Wal.PLAIN || fresh != null) {
                                         return Mono.error(unavailable(file, why));
                                     }
                                     remarks.add(
@@ -231,8 +256,8 @@ public final class KeyPreparation {
                                 }),
                         1))
                 .then(Mono.fromSupplier(() -> {
-                    gone.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
-                    return made(origin, gone, PrincipalWrapping.origins(keys), posture, null, remarks);
+                    toWrap.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
+                    return made(origin, fresh, toWrap, PrincipalWrapping.origins(keys, keep), posture, null, remarks);
                 }))
                 .doFinally(end -> keys.values().forEach(FetchedKey::close));
     }
@@ -263,6 +288,7 @@ public final class KeyPreparation {
     /** @param own the copy's own principal key, lent; null if the copy keeps the origin's */
     private RestoredKeys made(
             OriginKeys origin,
+            @Nullable NewInternalKeys fresh,
             Set<RelFileLocator> relations,
             NewKeyFiles.Wrapping wrapping,
             ReplayedWalEncryption posture,
@@ -274,12 +300,14 @@ public final class KeyPreparation {
                 WalRangeTable.of(key == null ? List.of() : List.of(WalEncryptionRange.encrypted(replayed.from(), key)));
         NewKeyFiles.Range range = key == null ? null : new NewKeyFiles.Range(replayed.from(), key);
         try {
-            SortedMap<String, byte[]> files = NewKeyFiles.of(origin, relations, wrapping, range, sources.random());
+            SortedMap<String, byte[]> files = NewKeyFiles.of(
+                    origin, relations, fresh == null ? origin::relation : fresh::of, wrapping, range, sources.random());
             OwnWal ownWal = new OwnWal(
                     replayed.redo(),
                     replayed.tablespaces(),
                     own == null ? null : new OwnWal.Rewrapped(files, own, sources.random()));
-            return new RestoredKeys(cluster, replayed.stop(), origin, posture.wal(), wal, ownWal, files, remarks);
+            return new RestoredKeys(
+                    cluster, replayed.stop(), origin, fresh, posture.wal(), wal, ownWal, files, remarks);
         } catch (RuntimeException failed) {
             wal.close();
             throw failed;

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.tde.replay.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -26,9 +27,16 @@ import reactor.core.publisher.Mono;
 final class NeededKeys {
     private final PrincipalKeys principals;
     private final TdeFiles files;
+    private final Function<KeyChange, TdeFiles> providersAt;
 
     /** @param files the restored server's key files, as far as they come from the origin */
     NeededKeys(PrincipalKeys principals, TdeFiles files) {
+        this(principals, files, change -> files);
+    }
+
+    /** @param providersAt returns the files that describe the provider of a key when replay asks for the key */
+    NeededKeys(PrincipalKeys principals, TdeFiles files, Function<KeyChange, TdeFiles> providersAt) {
+        this.providersAt = providersAt;
         this.principals = principals;
         this.files = files;
     }
@@ -78,7 +86,9 @@ final class NeededKeys {
     private Mono<NeededKey> ofChange(KeyChange change, List<NeededKey> known) {
         PrincipalKeyHeader.Info info =
                 new PrincipalKeyHeader.Info(change.database(), change.provider(), change.name(), files.changed());
-        String provider = files.provider(info)
+        TdeFiles providers = providersAt.apply(change);
+        String provider = providers
+                .provider(info)
                 .map(ProviderFile.Provider::name)
                 .orElseGet(() -> "provider " + change.provider() + ", which the WAL adds");
         long owner = TdeFiles.providerOwner(info);
@@ -88,7 +98,7 @@ final class NeededKeys {
             return Mono.just(key);
         }
         return principals
-                .fetchUnverified(info, files)
+                .fetchUnverified(info, providers)
                 .doOnNext(FetchedKey::close)
                 .thenReturn(key)
                 .onErrorResume(

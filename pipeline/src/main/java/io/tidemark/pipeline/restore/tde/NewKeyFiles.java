@@ -11,15 +11,18 @@ import io.tidemark.crypto.tde.keys.RelationKeyFile.RelationKey;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.keys.WalKeyFile.Kind;
 import io.tidemark.pipeline.tde.TdeFiles;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewKeyFiles {
     private final OriginKeys origin;
+    private final Function<RelFileLocator, Optional<InternalKey>> keys;
     private final Wrapping wrapping;
     private final SecureRandom random;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
@@ -67,8 +71,13 @@ final class NewKeyFiles {
     /** The only WAL key of a restored server, lent, and the position from which on it is used. */
     record Range(WalLocation start, InternalKey key) {}
 
-    private NewKeyFiles(OriginKeys origin, Wrapping wrapping, SecureRandom random) {
+    private NewKeyFiles(
+            OriginKeys origin,
+            Function<RelFileLocator, Optional<InternalKey>> keys,
+            Wrapping wrapping,
+            SecureRandom random) {
         this.origin = origin;
+        this.keys = keys;
         this.wrapping = wrapping;
         this.random = random;
     }
@@ -76,17 +85,19 @@ final class NewKeyFiles {
     /**
      * Makes the files.
      *
-     * @param relations the relations that the backup has stored decrypted
+     * @param relations the relations that must have a key, even if the last capture has none
+     * @param keys returns the key that a relation has on the restored server, lent
      * @param range the new WAL key; null if WAL stays plain until the server makes a key of its own
      * @return the content of each file by its name
      */
     static SortedMap<String, byte[]> of(
             OriginKeys origin,
             Set<RelFileLocator> relations,
+            Function<RelFileLocator, Optional<InternalKey>> keys,
             Wrapping wrapping,
             @Nullable Range range,
             SecureRandom random) {
-        NewKeyFiles made = new NewKeyFiles(origin, wrapping, random);
+        NewKeyFiles made = new NewKeyFiles(origin, keys, wrapping, random);
         TdeFiles last = origin.files();
         for (String name : last.names()) {
             byte[] content = new byte[last.content(name).orElseThrow().remaining()];
@@ -111,7 +122,9 @@ final class NewKeyFiles {
         for (RelationKeyFile.Entry entry : file.entries()) {
             RelFileLocator relation = new RelFileLocator(entry.tablespace(), database, entry.relation());
             // pg_tde uses the first of two entries for the same relation
-            if (there.add(relation) && wrapping.keep() == Keep.WRAPPED_ANEW && origin.hasKey(relation)) {
+            if (there.add(relation)
+                    && wrapping.keep() == Keep.WRAPPED_ANEW
+                    && keys.apply(relation).isPresent()) {
                 wrapped.add(key(relation));
             }
         }
@@ -121,7 +134,9 @@ final class NewKeyFiles {
                 .forEach(relation -> wrapped.add(key(relation)));
         RelationKeyFile made = file;
         if (wrapping.keep() == Keep.WRAPPED_ANEW) {
-            made = RelationKeyFile.of(header, wrapped, wrapping.key(name), random);
+            made = wrapped.isEmpty()
+                    ? RelationKeyFile.read(ByteBuffer.wrap(header.content()))
+                    : RelationKeyFile.of(header, wrapped, wrapping.key(name), random);
         } else if (!wrapped.isEmpty()) {
             made = file.append(wrapped, wrapping.key(name), random);
         }
@@ -130,7 +145,7 @@ final class NewKeyFiles {
     }
 
     private RelationKey key(RelFileLocator relation) {
-        InternalKey key = origin.relation(relation)
+        InternalKey key = keys.apply(relation)
                 .orElseThrow(() -> new IllegalStateException("no key for " + relation + ", which was had before"));
         return new RelationKey(relation.tablespace(), relation.relation(), key);
     }

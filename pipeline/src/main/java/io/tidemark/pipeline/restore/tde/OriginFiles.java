@@ -35,7 +35,9 @@ final class OriginFiles {
         /** The keys of the relations that are stored decrypted. All other keys are restored as they are, still wrapped. */
         OF_PLAIN_RELATIONS,
         /** All keys, because they are wrapped with another principal key. */
-        ALL
+        ALL,
+        /** The keys of the relations that are stored encrypted, because all relations get new keys. */
+        OF_ENCRYPTED_RELATIONS
     }
 
     /** The key of a relation, as one capture has it. Other captures may have the same key. */
@@ -55,7 +57,9 @@ final class OriginFiles {
      */
     void accept(Capture capture, TdeFiles files) {
         captured.add(captured.isEmpty() ? files : files.within(Scope.WAL));
-        Set<RelFileLocator> openedWithThis = encrypted.opened().getOrDefault(capture, Set.of());
+        Set<RelFileLocator> openedWithThis = need == Need.OF_ENCRYPTED_RELATIONS
+                ? Set.of()
+                : encrypted.opened().getOrDefault(capture, Set.of());
         for (long database : files.databases()) {
             files.relationKeys(database).ifPresent(file -> {
                 boolean comesBack = relationKeys.putIfAbsent(database, file) == null;
@@ -64,8 +68,10 @@ final class OriginFiles {
                     if (comesBack) {
                         wrapped.add(relation);
                     }
-                    if (openedWithThis.contains(relation)
-                            || comesBack && (need == Need.ALL || opened.contains(relation))) {
+                    if (need == Need.OF_ENCRYPTED_RELATIONS
+                            ? encrypted.asFound().contains(relation)
+                            : openedWithThis.contains(relation)
+                                    || (comesBack && (need == Need.ALL || opened.contains(relation)))) {
                         // pg_tde uses the first of two entries for the same relation
                         wanted.putIfAbsent(relation, new Wanted(capture, entry));
                     }
@@ -84,7 +90,7 @@ final class OriginFiles {
 
     /** The files of the last capture, which was made when the backup ended. */
     TdeFiles newest() {
-        return captured.get(0);
+        return captured.isEmpty() ? TdeFiles.none() : captured.get(0);
     }
 
     /** The files of all captures, newest first. Older ones may have only the headers of the relations' keys. */

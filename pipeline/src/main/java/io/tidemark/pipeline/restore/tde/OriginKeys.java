@@ -27,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -38,6 +40,7 @@ import reactor.core.publisher.Mono;
 final class OriginKeys implements AutoCloseable {
     private final EncryptedFiles encrypted;
     private final OriginFiles files;
+    private final TdeFiles restored;
     // filled by one thread at a time, capture after capture; each entry has keys that no other has
     private final List<InternalKeys> held = new ArrayList<>();
     private final Map<RelFileLocator, InternalKey> relations = new HashMap<>();
@@ -47,15 +50,23 @@ final class OriginKeys implements AutoCloseable {
     private final Map<String, KeysFailed> closed = new HashMap<>();
     private @Nullable WalRangeTable wal;
 
-    private OriginKeys(EncryptedFiles encrypted, OriginFiles files) {
+    private OriginKeys(EncryptedFiles encrypted, OriginFiles files, TdeFiles restored) {
+        this.restored = restored;
         this.encrypted = encrypted;
         this.files = files;
         this.missing = new HashMap<>(files.wanted());
     }
 
-    /** Emits the keys, which are given. Fails with {@link KeysFailed} if a needed key cannot be had, and says where it is. */
+    /** Emits the keys, which are given. Fails with {@link KeysFailed} if a needed key cannot be had, and says where it is.
+     *
+     * @param completion adds what the restored server needs to the files of the last capture
+     */
     static Mono<OriginKeys> read(
-            CaptureReader reader, KeyOpening opening, EncryptedFiles encrypted, OriginFiles.Need need) {
+            CaptureReader reader,
+            KeyOpening opening,
+            EncryptedFiles encrypted,
+            OriginFiles.Need need,
+            UnaryOperator<TdeFiles> completion) {
         return Mono.defer(() -> {
                     OriginFiles files = new OriginFiles(encrypted, need);
                     return Flux.fromIterable(encrypted.captures())
@@ -65,7 +76,7 @@ final class OriginKeys implements AutoCloseable {
                             .then(Mono.just(files));
                 })
                 .flatMap(files -> Mono.defer(() -> {
-                    OriginKeys keys = new OriginKeys(encrypted, files);
+                    OriginKeys keys = new OriginKeys(encrypted, files, completion.apply(files.newest()));
                     return keys.takeFromRepository(reader)
                             .then(keys.open(reader, opening))
                             .then(Mono.fromSupplier(keys::complete))
@@ -222,14 +233,14 @@ final class OriginKeys implements AutoCloseable {
                 why);
     }
 
-    /** The files of the last capture, which was made when the backup ended. */
+    /** The files of the last capture, which was made when the backup ended, with what was added to them. */
     TdeFiles files() {
-        return files.newest();
+        return restored;
     }
 
     /** The headers in the files of all captures, newest first, with the providers of their keys. */
     List<TdeFiles> allHeaders() {
-        return files.headers();
+        return Stream.concat(Stream.of(restored), files.headers().stream()).toList();
     }
 
     /** The relations' key files that are restored: the newest of each database. */

@@ -102,6 +102,11 @@ final class OwnWal implements AutoCloseable {
                 : Mono.just(WalChanges.NONE);
     }
 
+    /** Returns the rules for a segment of the old cluster. Its tablespaces stay as they are, because only the same cluster replays them. */
+    ReplayRules rulesOfOld(WalSegmentName segment) {
+        return new ReplayRules(keys == null ? null : keys.of(segment), CreatedTablespaces.AS_RECORDED);
+    }
+
     @Override
     public void close() {
         if (keys != null) {

@@ -24,7 +24,7 @@ final class PrincipalWrapping {
      *
      * @param keys lent, by the names of the files that need one
      */
-    static NewKeyFiles.Wrapping origins(Map<String, FetchedKey> keys) {
+    static NewKeyFiles.Wrapping origins(Map<String, FetchedKey> keys, NewKeyFiles.Keep keep) {
         return new NewKeyFiles.Wrapping() {
             @Override
             public PrincipalKeyHeader header(PrincipalKeyHeader origins) {
@@ -38,7 +38,7 @@ final class PrincipalWrapping {
 
             @Override
             public NewKeyFiles.Keep keep() {
-                return NewKeyFiles.Keep.AS_WRAPPED;
+                return keep;
             }
 
             @Override

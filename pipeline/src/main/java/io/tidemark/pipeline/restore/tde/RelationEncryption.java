@@ -2,12 +2,15 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.relation.PageForm;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts the pages of a relation, each under its own number. Pages that the origin had as plain zeros stay as they are, and
@@ -23,17 +26,25 @@ final class RelationEncryption implements FileChange {
     private final long firstBlock;
     private final List<PageSpan> zeros;
     private final CipherPool<RelationCipher> ciphers;
+    private final @Nullable CipherPool<RelationCipher> onDisk;
 
     /**
      * @param relationSegmentBlocks after how many blocks a relation continues in another file
      * @param key lent until this object is closed
      * @param zeros the pages that stay plain, in ascending order
+     * @param onDisk the key of the file that is there already, lent as well; null if there is none, or if it is the same
      */
-    RelationEncryption(RelationSegment relation, int relationSegmentBlocks, InternalKey key, List<PageSpan> zeros) {
+    RelationEncryption(
+            RelationSegment relation,
+            int relationSegmentBlocks,
+            InternalKey key,
+            List<PageSpan> zeros,
+            @Nullable InternalKey onDisk) {
         this.relation = relation;
         this.firstBlock = (long) relation.segment() * relationSegmentBlocks;
         this.zeros = zeros;
-        this.ciphers = new CipherPool<>(() -> new RelationCipher(key), RelationCipher::close);
+        this.ciphers = CipherPool.of(key);
+        this.onDisk = onDisk == null ? null : CipherPool.of(onDisk);
     }
 
     @Override
@@ -58,6 +69,32 @@ final class RelationEncryption implements FileChange {
                 cipher.encrypt(fork, firstBlock + page, plain, closed);
             }
         }
+    }
+
+    @Override
+    public PageComparison comparison() {
+        return this::compare;
+    }
+
+    /** Each page is judged by itself, so a file that an interrupted restore has left under two keys ends up under one. */
+    private Found compare(byte[] page, long number, Predicate<ByteBuffer> isWanted) {
+        int span = spanBehind(number);
+        if (span < zeros.size() && zeros.get(span).firstPage() <= number) {
+            return isWanted.test(ByteBuffer.wrap(page)) ? Found.RIGHT : Found.WRONG;
+        }
+        byte[] plain = new byte[PAGE];
+        if (onDisk != null && opens(onDisk, page, number, plain) && isWanted.test(ByteBuffer.wrap(plain))) {
+            ciphers.with(cipher -> cipher.encrypt(
+                    relation.fork(), firstBlock + number, ByteBuffer.wrap(plain), ByteBuffer.wrap(page)));
+            return Found.ENCRYPTED_AGAIN;
+        }
+        return opens(ciphers, page, number, plain) && isWanted.test(ByteBuffer.wrap(plain)) ? Found.RIGHT : Found.WRONG;
+    }
+
+    private boolean opens(CipherPool<RelationCipher> pool, byte[] page, long number, byte[] plain) {
+        return pool.get(cipher -> cipher.decrypt(
+                        relation.fork(), firstBlock + number, ByteBuffer.wrap(page), ByteBuffer.wrap(plain)))
+                == PageForm.ENCRYPTED;
     }
 
     /** Returns the first span that ends after the page. */
@@ -92,5 +129,8 @@ final class RelationEncryption implements FileChange {
     @Override
     public void close() {
         ciphers.close();
+        if (onDisk != null) {
+            onDisk.close();
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -24,30 +23,36 @@ import org.jspecify.annotations.Nullable;
  */
 record ReplayedWalEncryption(KeyPlan.Wal wal, InternalKey.@Nullable Cipher cipher) {
     /** @throws KeysFailed if the WAL must be encrypted, and the backup has no principal key to wrap the new WAL key */
-    static ReplayedWalEncryption of(TdeFiles origin, KeyPreparation.Replayed replayed, KeyChoice.Wal asked) {
+    static ReplayedWalEncryption of(TdeFiles origin, KeyPreparation.Replayed replayed, KeyChoice asked) {
         Optional<InternalKey.Cipher> then = origin.walKeys().flatMap(file -> cipher(file, replayed.from()));
-        if (then.isEmpty() && replayed.encrypted() == null) {
+        LaterKeyFiles later = replayed.later();
+        boolean wasPlain = then.isEmpty() && later.replay().encrypted() == null;
+        if (wasPlain && (asked.wal() == KeyChoice.Wal.PLAIN || !later.encryptsWal())) {
             return new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ON_ORIGIN, null);
         }
-        return asked == KeyChoice.Wal.PLAIN
-                ? new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ASKED, null)
-                : new ReplayedWalEncryption(
-                        KeyPlan.Wal.ENCRYPTED, then.orElseGet(() -> laterCipher(origin, replayed.encrypted())));
+        if (asked.wal() == KeyChoice.Wal.PLAIN) {
+            return new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ASKED, null);
+        }
+        KeyFileVersion version = version(origin);
+        InternalKey.Cipher chosen = asked.cipher();
+        if (chosen != null) {
+            NewInternalKeys.requireFits(chosen, version);
+            return new ReplayedWalEncryption(KeyPlan.Wal.ENCRYPTED, chosen);
+        }
+        InternalKey.Cipher strongest = version.hasAes256() ? InternalKey.Cipher.AES_256 : InternalKey.Cipher.AES_128;
+        return new ReplayedWalEncryption(
+                KeyPlan.Wal.ENCRYPTED, later.usesAes256() ? strongest : then.orElse(strongest));
     }
 
-    /**
-     * Returns the cipher that fits the version of the key file. The backup does not say which one the origin has used later.
-     */
-    private static InternalKey.Cipher laterCipher(TdeFiles origin, @Nullable WalSegmentName encrypted) {
-        KeyFileVersion version = origin.walKeys()
+    private static KeyFileVersion version(TdeFiles origin) {
+        return origin.walKeys()
                 .flatMap(WalKeyFile::header)
                 .map(PrincipalKeyHeader::version)
-                .orElseThrow(() -> new KeysFailed(
-                        "the origin began to encrypt its WAL after the backup, as " + encrypted
-                                + " shows, and the backup has no server key under which the restored server could",
-                        "choose a later backup, or --plain-wal: WAL that is replayed then lies on the disk"
-                                + " unencrypted"));
-        return version == KeyFileVersion.WEK_2 ? InternalKey.Cipher.AES_256 : InternalKey.Cipher.AES_128;
+                .orElseThrow(
+                        () -> new KeysFailed(
+                                "the origin began to encrypt its WAL after the backup, and neither the backup nor a later capture of"
+                                        + " pg_tde's files has a server key under which the restored server could",
+                                "choose a later backup, or --plain-wal: WAL that is replayed then lies on the disk unencrypted"));
     }
 
     /**

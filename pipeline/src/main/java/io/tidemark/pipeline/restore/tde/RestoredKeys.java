@@ -17,8 +17,10 @@ import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.stage.WrittenEnd;
+import io.tidemark.pipeline.tde.InternalKeys;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import java.nio.channels.WritableByteChannel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,17 +43,20 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     private final ClusterFacts cluster;
     private final Lsn stop;
     private final OriginKeys origin;
+    private final @Nullable NewInternalKeys fresh;
     private final KeyPlan.Wal posture;
     private final WalRangeTable wal;
     private final OwnWal ownWal;
     private final SortedMap<String, byte[]> files;
     private final List<String> remarks;
+    private InternalKeys onDisk = InternalKeys.none();
     private SortedMap<FilePath, CopyRings.Ring> rings = Collections.emptySortedMap();
     private SortedMap<FilePath, byte[]> ringRecords = Collections.emptySortedMap();
 
     /**
      * @param stop the end of the WAL that the backup needs
      * @param origin given
+     * @param fresh given; null if the relations keep their keys
      * @param wal the restored server's WAL keys, given
      * @param ownWal given
      * @param files the files of {@code pg_tde/}
@@ -61,11 +66,13 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             ClusterFacts cluster,
             Lsn stop,
             OriginKeys origin,
+            @Nullable NewInternalKeys fresh,
             KeyPlan.Wal posture,
             WalRangeTable wal,
             OwnWal ownWal,
             SortedMap<String, byte[]> files,
             List<String> remarks) {
+        this.fresh = fresh;
         this.cluster = cluster;
         this.stop = stop;
         this.origin = origin;
@@ -118,6 +125,29 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
         return origin;
     }
 
+    /** Returns whether a relation gets a new key for AES-256. */
+    boolean hasNewAes256() {
+        return fresh != null && fresh.hasAes256();
+    }
+
+    /**
+     * Says with which keys the files are encrypted that the restore writes over. Their pages then need not be fetched.
+     *
+     * @param keys lent until this object is closed
+     */
+    public void findOnDisk(InternalKeys keys) {
+        onDisk = keys;
+    }
+
+    /**
+     * Returns the writer for a segment that only the old cluster had. The result is given.
+     *
+     * @param written up to where the old server has written it
+     */
+    public ReplayedSegment replayed(WalSegmentName segment, Lsn written, WritableByteChannel out) {
+        return new ReplayedSegment(segment, cluster.segmentSize(), written, ownWal.rulesOfOld(segment), wal, out);
+    }
+
     KeyPlan.Wal posture() {
         return posture;
     }
@@ -167,9 +197,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     private FileChange changeOfOther(StoredFile file, List<PageSpan> zeros) {
         RelationSegment relation = file.relation();
         if (relation != null) {
-            return file.state() == FileState.OPENED
-                    ? new RelationEncryption(relation, blocksPerFile(file), key(relation.locator()), zeros)
-                    : FileChange.NONE;
+            return changeOfRelation(file, relation, zeros);
         }
         if (file.state() != FileState.PLAIN) {
             throw new IntegrityFailed("'" + file.path() + "' is of state " + file.state()
@@ -186,7 +214,23 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
         return cluster.relationSegmentBlocks();
     }
 
-    private InternalKey key(RelFileLocator relation) {
+    private FileChange changeOfRelation(StoredFile file, RelationSegment relation, List<PageSpan> zeros) {
+        if (file.state() == FileState.PLAIN || (file.state() == FileState.AS_FOUND && fresh == null)) {
+            return FileChange.NONE;
+        }
+        InternalKey key = fresh == null
+                ? originsKey(relation.locator())
+                : fresh.of(relation.locator()).orElseThrow();
+        if (file.state() == FileState.AS_FOUND) {
+            return new KeyReplacement(file.path(), relation, blocksPerFile(file), originsKey(relation.locator()), key);
+        }
+        InternalKey other = onDisk.relation(relation.locator())
+                .filter(found -> !Arrays.equals(found.baseIv(), key.baseIv()))
+                .orElse(null);
+        return new RelationEncryption(relation, blocksPerFile(file), key, zeros, other);
+    }
+
+    private InternalKey originsKey(RelFileLocator relation) {
         return origin.relation(relation)
                 .orElseThrow(() -> new IntegrityFailed("no capture of the backup has the key of relation " + relation));
     }
@@ -203,5 +247,8 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
         wal.close();
         ownWal.close();
         origin.close();
+        if (fresh != null) {
+            fresh.close();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.tde.replay;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.SegmentReport;
@@ -20,6 +21,7 @@ import java.util.Optional;
 public record KeyChanges(List<KeyChange> changes, Extent extent) {
     public static final String FACT = "tdeRecords";
 
+    private static final String FROM = "tdeFrom";
     private static final String TRUNCATED = "truncated";
     private static final String CUT = "cut";
 
@@ -49,7 +51,8 @@ public record KeyChanges(List<KeyChange> changes, Extent extent) {
             }
             records.add(json);
         }
-        Facts more = facts.with(FACT, records);
+        Lsn from = report.tdeFrom();
+        Facts more = (from == null ? facts : facts.with(FROM, from.toString())).with(FACT, records);
         boolean all = records.size() == report.tdeRecords().size() && records.size() < SegmentReport.MAX_TDE_RECORDS;
         if (all) {
             return more;
@@ -57,6 +60,18 @@ public record KeyChanges(List<KeyChange> changes, Extent extent) {
         JsonArray truncated = new JsonArray();
         truncated.add(FACT);
         return more.with(TRUNCATED, truncated);
+    }
+
+    /**
+     * Returns where pg_tde's first record in a segment begins. Earlier versions noted only the records about principal keys and
+     * providers.
+     */
+    public static Optional<Lsn> firstRecord(Facts facts) {
+        return facts.text(FROM)
+                .map(Lsn::parse)
+                .or(() -> of(facts)
+                        .flatMap(keys -> keys.changes().stream().findFirst())
+                        .map(KeyChange::lsn));
     }
 
     private static JsonObject json(WalRecord record) {

@@ -4,26 +4,26 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.WalState;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.SegmentRecords;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.sinks.ObjectMissing;
-import io.tidemark.sinks.ObjectName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -42,41 +42,26 @@ public final class KeysOfReplay {
     /** How many unreadable segments are listed in a message. */
     private static final int MOST_UNREAD = 20;
 
-    private final SealedObjects objects;
-    private final SystemIdentifier system;
+    private final StoredSegments stored;
     private final WalSegmentSize size;
-    private final Function<WalSegmentName, Flux<ByteBuf>> asFound;
-    private final Function<WalSegmentName, ObjectName> names;
+    private final @Nullable Unarchived unarchived;
 
-    /** For segments that are stored decrypted. */
+    /** Segments that recovery replays, although the repository does not have them. */
+    public interface Unarchived {
+        boolean has(WalSegmentName segment);
+
+        /** Emits the decrypted content of a segment, which may end anywhere. The buffers are given. */
+        Flux<ByteBuf> content(WalSegmentName segment);
+    }
+
     public KeysOfReplay(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(objects, system, size, segment -> Flux.empty());
+        this(new StoredSegments(objects, system), size, null);
     }
 
-    /**
-     * @param asFound returns the decrypted content of a segment that is stored encrypted, because such segments have no facts
-     *     about keys; empty if the segment is missing
-     */
-    public KeysOfReplay(
-            SealedObjects objects,
-            SystemIdentifier system,
-            WalSegmentSize size,
-            Function<WalSegmentName, Flux<ByteBuf>> asFound) {
-        this(objects, system, size, asFound, segment -> ObjectNames.segment(system, segment));
-    }
-
-    /** @param names returns the object with a decrypted segment, which is not always the normal one if WAL was written twice */
-    public KeysOfReplay(
-            SealedObjects objects,
-            SystemIdentifier system,
-            WalSegmentSize size,
-            Function<WalSegmentName, Flux<ByteBuf>> asFound,
-            Function<WalSegmentName, ObjectName> names) {
-        this.objects = objects;
-        this.system = system;
+    public KeysOfReplay(StoredSegments stored, WalSegmentSize size, @Nullable Unarchived unarchived) {
+        this.stored = stored;
         this.size = size;
-        this.asFound = asFound;
-        this.names = names;
+        this.unarchived = unarchived;
     }
 
     /**
@@ -91,8 +76,8 @@ public final class KeysOfReplay {
     public Mono<ReplayedKeys> between(TimelineHistory history, Lsn from, Lsn end) {
         return segments(history, from, end)
                 .flatMapSequential(segment -> changes(segment, history), AT_ONCE, 1)
-                .collect(Collected::new, Collected::add)
-                .map(found -> found.between(from, end));
+                .collect(() -> new Collected(from, end), Collected::add)
+                .map(Collected::result);
     }
 
     /** Returns the segments that recovery will read. */
@@ -116,106 +101,111 @@ public final class KeysOfReplay {
     }
 
     private Mono<OneSegment> changes(WalSegmentName segment, TimelineHistory history) {
-        return objects.facts(names.apply(segment))
-                .flatMap(facts -> changes(segment, history, facts)
-                        .map(changes -> new OneSegment(changes, List.of(), encrypted(segment, facts)))
-                        .onErrorResume(
-                                Unreadable::isDamagedOrMissing,
-                                why -> Mono.just(
-                                        new OneSegment(List.of(), List.of(segment), encrypted(segment, facts)))))
-                .onErrorResume(ObjectMissing.class, none -> changesAsFound(segment, history))
-                .onErrorResume(
-                        Unreadable::isDamagedOrMissing,
-                        why -> Mono.just(new OneSegment(List.of(), List.of(segment), null)));
+        OneSegment found = new OneSegment(segment);
+        Mono<?> reading = unarchived != null && unarchived.has(segment)
+                ? read(found, history)
+                : stored.find(segment)
+                        .flatMap(form -> {
+                            String state = form.facts().text("state").orElse("");
+                            found.encrypted = !state.isEmpty() && !state.equals(WalState.PLAIN.toString());
+                            KeyChanges.firstRecord(form.facts()).ifPresent(found.records::add);
+                            // An encrypted segment has no facts about keys, and neither has one of an early version.
+                            return Mono.justOrEmpty(KeyChanges.of(form.facts()))
+                                    .switchIfEmpty(Mono.defer(() -> checked(found, history)));
+                        })
+                        .doOnNext(keys -> keys.changes().forEach(found::add))
+                        .filter(keys -> keys.extent() == KeyChanges.Extent.SOME)
+                        .flatMap(keys -> read(found, history));
+        return reading.onErrorResume(
+                        Unreadable::isDamagedOrWithoutKey, why -> Mono.fromRunnable(() -> found.unread = true))
+                .thenReturn(found);
     }
 
-    private Mono<OneSegment> changesAsFound(WalSegmentName segment, TimelineHistory history) {
-        return checked(segment, history)
-                .flatMap(keys -> all(keys, segment, history))
-                .map(changes -> new OneSegment(changes, List.of(), segment));
-    }
-
-    private static @Nullable WalSegmentName encrypted(WalSegmentName segment, Facts facts) {
-        String state = facts.text("state").orElse("");
-        return state.isEmpty() || state.equals(WalState.PLAIN.toString()) ? null : segment;
-    }
-
-    private Mono<List<KeyChange>> changes(WalSegmentName segment, TimelineHistory history, Facts facts) {
-        return Mono.justOrEmpty(KeyChanges.of(facts))
-                .switchIfEmpty(Mono.defer(() -> checked(segment, history)))
-                .flatMap(keys -> all(keys, segment, history));
-    }
-
-    private Mono<List<KeyChange>> all(KeyChanges keys, WalSegmentName segment, TimelineHistory history) {
-        return keys.extent() == KeyChanges.Extent.ALL
-                ? Mono.just(keys.changes())
-                : read(segment, history).map(more -> joined(keys.changes(), more));
-    }
-
-    private Mono<KeyChanges> checked(WalSegmentName segment, TimelineHistory history) {
-        CheckWal check = new CheckWal(new SegmentCheck(segment, SegmentCheck.Extent.WHOLE, system.value(), history));
-        return Buffers.drained(check.apply(file(segment))).then(check.report()).map(KeyChanges::of);
+    private Mono<KeyChanges> checked(OneSegment found, TimelineHistory history) {
+        CheckWal check = new CheckWal(new SegmentCheck(
+                found.segment, SegmentCheck.Extent.WHOLE, stored.system().value(), history));
+        return Buffers.drained(check.apply(file(found.segment)))
+                .then(check.report())
+                .doOnNext(report -> Optional.ofNullable(report.tdeFrom()).ifPresent(found.records::add))
+                .map(KeyChanges::of);
     }
 
     /** Reads the changes that begin in this segment from the WAL. The last record may continue in the next segment. */
-    private Mono<List<KeyChange>> read(WalSegmentName segment, TimelineHistory history) {
-        return Mono.defer(() -> {
-            List<KeyChange> found = new ArrayList<>();
-            Flux<ByteBuf> content = file(segment)
-                    .concatWith(file(fileOf(history, segment.end(size)))
-                            .onErrorResume(ObjectMissing.class, none -> Flux.empty()));
-            return new SegmentRecords(segment, size, history, MAIN_DATA_BYTES)
-                    .read(content, record -> KeyChange.of(record).ifPresent(found::add))
-                    .then(Mono.fromSupplier(() -> found));
+    private Mono<WalEnd> read(OneSegment found, TimelineHistory history) {
+        Flux<ByteBuf> content = file(found.segment)
+                .concatWith(file(fileOf(history, found.segment.end(size))).onErrorComplete(ObjectMissing.class));
+        return new SegmentRecords(found.segment, size, history, MAIN_DATA_BYTES).read(content, record -> {
+            if (record.resourceManager().equals(RmgrId.TDE) && found.records.isEmpty()) {
+                found.records.add(record.start().lsn());
+            }
+            KeyChange.of(record).ifPresent(found::add);
         });
     }
 
     private Flux<ByteBuf> file(WalSegmentName segment) {
-        return objects.file(names.apply(segment), size.bytes(), facts -> {})
-                .onErrorResume(
-                        ObjectMissing.class,
-                        missing -> asFound.apply(segment)
-                                .onErrorMap(
-                                        KeysFailed.class, why -> new IntegrityFailed(segment + " does not open", why))
-                                .switchIfEmpty(Flux.error(missing)));
-    }
-
-    private static List<KeyChange> joined(List<KeyChange> some, List<KeyChange> more) {
-        SortedMap<Lsn, KeyChange> all = new TreeMap<>();
-        some.forEach(change -> all.put(change.lsn(), change));
-        more.forEach(change -> all.put(change.lsn(), change));
-        return List.copyOf(all.values());
+        return unarchived != null && unarchived.has(segment)
+                ? unarchived.content(segment)
+                : stored.content(segment, size);
     }
 
     /** The result for one segment. */
-    private record OneSegment(
-            List<KeyChange> changes,
-            List<WalSegmentName> unread,
-            @Nullable WalSegmentName encrypted) {}
+    private static final class OneSegment {
+        private final WalSegmentName segment;
+        private final SortedMap<Lsn, KeyChange> changes = new TreeMap<>();
+        /** Where some records of pg_tde begin, the first one among them. */
+        private final SortedSet<Lsn> records = new TreeSet<>();
+
+        private boolean encrypted;
+        private boolean unread;
+
+        OneSegment(WalSegmentName segment) {
+            this.segment = segment;
+        }
+
+        void add(KeyChange change) {
+            changes.put(change.lsn(), change);
+            records.add(change.lsn());
+        }
+    }
 
     private static final class Collected {
+        private final Lsn from;
+        private final Lsn end;
         private final List<KeyChange> changes = new ArrayList<>();
         private final List<WalSegmentName> unread = new ArrayList<>();
         private @Nullable WalSegmentName encrypted;
+        private @Nullable Lsn firstRecord;
+
+        Collected(Lsn from, Lsn end) {
+            this.from = from;
+            this.end = end;
+        }
 
         void add(OneSegment found) {
-            if (encrypted == null) {
-                encrypted = found.encrypted();
+            if (encrypted == null && found.encrypted) {
+                encrypted = found.segment;
             }
-            changes.addAll(found.changes());
-            if (unread.size() < MOST_UNREAD) {
-                unread.addAll(found.unread());
+            if (firstRecord == null) {
+                firstRecord = found.records.stream()
+                        .filter(this::isReplayed)
+                        .findFirst()
+                        .orElse(null);
+            }
+            if (!found.unread) {
+                found.changes.values().stream()
+                        .filter(change -> isReplayed(change.lsn()))
+                        .forEach(changes::add);
+            } else if (unread.size() < MOST_UNREAD) {
+                unread.add(found.segment);
             }
         }
 
-        ReplayedKeys between(Lsn from, Lsn end) {
-            return new ReplayedKeys(
-                    changes.stream()
-                            .filter(change ->
-                                    !change.lsn().isBefore(from) && change.lsn().isBefore(end))
-                            .toList(),
-                    unread,
-                    encrypted);
+        private boolean isReplayed(Lsn lsn) {
+            return !lsn.isBefore(from) && lsn.isBefore(end);
+        }
+
+        ReplayedKeys result() {
+            return new ReplayedKeys(changes, unread, encrypted, firstRecord);
         }
     }
 }

@@ -68,7 +68,14 @@ final class TdeFindingsTest {
         Files.setPosixFilePermissions(ring, PosixFilePermissions.fromString("rw-------"));
     }
 
+    /** Leaves out the advice that every encrypted cluster gets. */
     private List<Finding> findings() {
+        return all().stream()
+                .filter(finding -> !finding.text().contains("are unsafe here"))
+                .toList();
+    }
+
+    private List<Finding> all() {
         PrincipalKeys keys = new PrincipalKeys(
                 provider -> new FileKeyProvider(provider.name(), data.resolve("keyring.per"), Schedulers.immediate()));
         return new TdeFindings(
@@ -91,6 +98,18 @@ final class TdeFindingsTest {
             assertThat(finding.verdict()).isEqualTo(Verdict.OK);
             assertThat(finding.text()).contains("every principal key can be fetched");
         });
+    }
+
+    @Test
+    void rewinds_areCalledUnsafe_andOneThatHasHappenedIsAWarning() throws IOException {
+        assertThat(all()).anyMatch(finding -> finding.text().startsWith("pg_rewind and pg_tde_rewind are unsafe here"));
+
+        Files.writeString(
+                data.resolve("backup_label.old"), "CHECKPOINT LOCATION: 0/3000060\nBACKUP METHOD: pg_rewind\n");
+
+        assertThat(findings())
+                .anyMatch(finding ->
+                        finding.verdict() == Verdict.WARN && finding.text().contains("was rewound"));
     }
 
     @Test

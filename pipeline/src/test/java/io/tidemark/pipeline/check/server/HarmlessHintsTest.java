@@ -63,7 +63,7 @@ final class HarmlessHintsTest {
         }
     }
 
-    /** The one allowed text names the tool only for clusters without pg_tde. */
+    /** One allowed text names the tool only for clusters without pg_tde, and the other warns of it. */
     @Test
     void noTextOfTheProgram_namesADestructiveTool() throws IOException {
         Path root = Path.of(System.getProperty("tidemark.root"));
@@ -80,7 +80,8 @@ final class HarmlessHintsTest {
 
                     assertThat(found)
                             .as("%s", file)
-                            .allMatch(text -> text.contains("on each of them pg_checksums --enable"));
+                            .allMatch(text -> text.contains("on each of them pg_checksums --enable")
+                                    || text.contains("are unsafe here"));
                 }
             }
         }

@@ -60,7 +60,7 @@ final class KeysAuditTextTest {
 
             List<String> lines = lines(planted, "fxaes256-server");
 
-            assertThat(lines.get(0)).contains("makes unreadable what NEEDS it");
+            assertThat(lines.get(0)).contains("except for what is still encrypted by pg_tde");
             assertThat(lines)
                     .anyMatch(line -> line.contains("DIES      WAL 000000010000000000000003 to"))
                     .anyMatch(line -> line.contains("IN USE    by node db1-0a1b2c for wal_keys"))

@@ -179,7 +179,7 @@ final class WalFindTextTest {
         assertThat(printed(text(points())))
                 .startsWith("found no restore point\n\nSearched the WAL in repository \"paris\"")
                 .contains("from 2026-11-22 13:00:00+01:00 to 2026-11-22 13:01:30+01:00")
-                .contains("still encrypted by pg_tde")
+                .contains("WAL that is missing was not searched")
                 .doesNotContain("tidemark restore");
         assertThat(printed(text(new LogQuery.RestorePoints("x\u001b[2J", TimeWindow.ALL, 5))))
                 .startsWith("found no restore point \"x\\u001b[2J\" (");

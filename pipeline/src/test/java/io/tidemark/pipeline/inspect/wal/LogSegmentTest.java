@@ -1,16 +1,13 @@
 package io.tidemark.pipeline.inspect.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -21,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
@@ -83,13 +79,7 @@ final class LogSegmentTest {
     }
 
     @Test
-    void encryptedSegment_failsWithAHint_andAMissingOneIsEmpty() {
-        assertThat(LogSegment.in(repository, null, FIRST).blockOptional()).isEqualTo(Optional.empty());
-        put(ObjectNames.asFound(SYSTEM, FIRST, new Node("db1"), "0123456789abcdef"), new byte[1 << 20]);
-
-        assertThatThrownBy(() -> LogSegment.in(repository, null, FIRST).block())
-                .isInstanceOfSatisfying(
-                        KeysFailed.class,
-                        closed -> assertThat(closed.hint()).hasValue("`tidemark wal convert` opens it"));
+    void missingSegment_isEmpty() {
+        assertThat(LogSegment.in(repository, null, FIRST).blockOptional()).isEmpty();
     }
 }

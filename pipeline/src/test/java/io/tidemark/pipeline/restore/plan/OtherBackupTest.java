@@ -151,7 +151,6 @@ final class OtherBackupTest {
                         draft.until(),
                         draft.lastArchived(),
                         draft.lastCommit(),
-                        draft.firstAsFound(),
                         draft.asFound(),
                         draft.branch(),
                         draft.stop(),

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -13,6 +14,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.stage.Bytes;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
 /** Tests which keys a recovery will request, according to facts and to the WAL itself. */
@@ -101,16 +104,25 @@ final class KeysOfReplayTest {
     }
 
     @Test
-    void encryptedSegments_areDecryptedAndRead() {
+    void segmentsThatOnlyTheOldClusterHas_areRead() {
         List<byte[]> segments = TdeRecordSample.ROTATE_KEY.acrossSegments(24);
         Map<WalSegmentName, byte[]> opened =
                 Map.of(WalSegmentName.parse(FIRST), segments.get(0), WalSegmentName.parse(SECOND), segments.get(1));
 
         ReplayedKeys found = new KeysOfReplay(
-                        repository.objects(),
-                        new SystemIdentifier(MadeWal.SYSTEM),
+                        new StoredSegments(repository.objects(), new SystemIdentifier(MadeWal.SYSTEM)),
                         WalSegmentSize.MIN,
-                        segment -> Bytes.cut(requireNonNull(opened.get(segment)), 65_536))
+                        new KeysOfReplay.Unarchived() {
+                            @Override
+                            public boolean has(WalSegmentName segment) {
+                                return opened.containsKey(segment);
+                            }
+
+                            @Override
+                            public Flux<ByteBuf> content(WalSegmentName segment) {
+                                return Bytes.cut(requireNonNull(opened.get(segment)), 65_536);
+                            }
+                        })
                 .between(HISTORY, new Lsn(1 << 20), ALL)
                 .block();
 
@@ -119,7 +131,7 @@ final class KeysOfReplayTest {
                 .hasSize(2)
                 .allSatisfy(change -> assertThat(change.name()).isEqualTo(TdeRecordSample.KEY));
         assertThat(found.unread()).isEmpty();
-        assertThat(found.encrypted()).isEqualTo(WalSegmentName.parse(FIRST));
+        assertThat(found.firstRecord()).isNotNull();
     }
 
     @Test

@@ -1,0 +1,95 @@
+package io.tidemark.pipeline.backup.tde;
+
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.FileState;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.catalog.names.BackupNames;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
+import io.tidemark.pipeline.wal.heap.CatalogRow;
+import io.tidemark.pipeline.wal.heap.RelationKind;
+import io.tidemark.sinks.StoreException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Finds the user's tables that pg_tde does not encrypt, in a finished backup. The files alone do not tell them: after VACUUM FULL
+ * a system catalog has a file number like any table, and indexes and TOAST tables have files of their own.
+ */
+public final class PlainTables {
+    /** The names of all relations are held in memory. */
+    private static final long MOST_FILES = 200_000;
+
+    private final SeenKeys keys;
+    private final List<String> names = new ArrayList<>();
+    private long count;
+
+    private PlainTables(SeenKeys keys) {
+        this.keys = keys;
+    }
+
+    /**
+     * Emits the tables. Empty if the backup is too large for this, or if its catalogs cannot be read.
+     *
+     * @param files how many files the backup has
+     */
+    public static Mono<TdeSummary.Files> of(
+            SealedObjects objects, Header backup, long files, SeenKeys keys, Scheduler cpu) {
+        SystemIdentifier system = backup.cluster().systemIdentifier();
+        return Mono.just(backup)
+                .filter(any -> files <= MOST_FILES)
+                .flatMap(header -> new BackupNames(objects, system, header, cpu).read())
+                .filter(rows -> !rows.isEmpty())
+                .map(PlainTables::tables)
+                .flatMap(tables -> ManifestReader.lines(
+                                objects.file(ObjectNames.manifest(system, backup.label())),
+                                backup.label().toString())
+                        .ofType(StoredFile.class)
+                        .collect(() -> new PlainTables(keys), (found, file) -> found.add(file, tables)))
+                .map(found -> new TdeSummary.Files(found.names, found.count, TdeSummary.Counted.TABLES))
+                .onErrorComplete(why -> why instanceof TidemarkException || why instanceof StoreException);
+    }
+
+    /** Returns the database and the file number of each table and materialized view that a user has made. */
+    private static Set<List<Long>> tables(List<CatalogChange> rows) {
+        Set<List<Long>> tables = new HashSet<>();
+        for (CatalogChange one : rows) {
+            CatalogRow.Relation relation = one.row().relation();
+            if (relation != null
+                    && one.row().oid() >= BackupNames.FIRST_OF_USERS
+                    // VACUUM FULL leaves the row of a transient table, which names the new file.
+                    && relation.rewrites() == 0
+                    && (relation.kind() == RelationKind.TABLE || relation.kind() == RelationKind.MATERIALIZED_VIEW)) {
+                tables.add(List.of(one.database(), relation.file()));
+            }
+        }
+        return tables;
+    }
+
+    private void add(StoredFile file, Set<List<Long>> tables) {
+        RelationSegment relation = file.relation();
+        if (relation == null
+                || !TdeSummary.isFirstFile(relation)
+                || file.state() != FileState.PLAIN
+                || !tables.contains(List.of(
+                        relation.locator().database(), relation.locator().relation()))) {
+            return;
+        }
+        // An encrypted table that has no rows yet looks plain.
+        if (!keys.has(relation.locator()) && keys.whyClosed(relation.locator()).isEmpty()) {
+            count++;
+            if (names.size() < TdeSummary.MOST_NAMES) {
+                names.add(file.path().toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.tidemark.pipeline.catalog;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
+
+import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.failure.ForeignObject;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ObjectName;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Reads the WAL segments of one system, in whichever form the repository has them: under their normal name, beside a corrupt
+ * object, or still encrypted by pg_tde. Every reader of archived WAL uses this class, except for archive-get, which also
+ * delivers partial segments.
+ *
+ * <p>The methods fail with {@link ObjectMissing} only if a segment is there in no form.
+ */
+public final class StoredSegments {
+    private final SealedObjects objects;
+    private final SystemIdentifier system;
+    /** Null if every segment has its first content. */
+    private final @Nullable Function<WalSegmentName, ObjectName> names;
+
+    /** One object that holds a segment. */
+    public record Form(CatalogName name, Facts facts) {
+        public boolean isEncrypted() {
+            return name.original() instanceof CatalogName.AsFound;
+        }
+    }
+
+    public StoredSegments(SealedObjects objects, SystemIdentifier system) {
+        this(objects, system, null);
+    }
+
+    /** @param names returns the object of a segment, which is not always the normal one if WAL was written twice */
+    public StoredSegments(
+            SealedObjects objects, SystemIdentifier system, @Nullable Function<WalSegmentName, ObjectName> names) {
+        this.objects = objects;
+        this.system = system;
+        this.names = names;
+    }
+
+    public SystemIdentifier system() {
+        return system;
+    }
+
+    /** Returns whether no other content was chosen for these segments, in place of the one that was archived first. */
+    public boolean haveFirstContents(Stream<WalSegmentName> segments) {
+        return names == null
+                || segments.allMatch(segment -> objectOf(segment).equals(ObjectNames.segment(system, segment)));
+    }
+
+    private ObjectName objectOf(WalSegmentName segment) {
+        return names == null ? ObjectNames.segment(system, segment) : names.apply(segment);
+    }
+
+    /** Emits an object that holds the segment. Needs no key of pg_tde. */
+    public Mono<Form> find(WalSegmentName segment) {
+        return Mono.defer(() -> form(objectOf(segment)))
+                .onErrorResume(
+                        StoredSegments::mayBeElsewhere,
+                        why -> otherForms(segment, why).map(forms -> forms.get(0)));
+    }
+
+    /** Emits the segment as PostgreSQL reads it; the buffers are given. Fails as {@link EncryptedSegments#decrypted} does. */
+    public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size) {
+        return Flux.defer(() -> objects.file(objectOf(segment), size.bytes(), facts -> {}))
+                .onErrorResume(
+                        StoredSegments::mayBeElsewhere,
+                        why -> otherForms(segment, why)
+                                .flatMapMany(forms -> forms.get(0).isEncrypted()
+                                        ? objects.encryptedSegments().decrypted(objects, forms)
+                                        : objects.file(forms.get(0).name().objectName(), size.bytes(), facts -> {})));
+    }
+
+    /**
+     * Emits a segment and then the next one, in which its last record may end. The next one is left out if it is missing. Its
+     * errors come only if the subscriber reads so far.
+     */
+    public Flux<ByteBuf> contentWithNext(WalSegmentName segment, WalSegmentSize size) {
+        return content(segment, size)
+                .concatWith(content(segment.next(size), size).onErrorComplete(ObjectMissing.class));
+    }
+
+    /** Both errors come before the first byte. */
+    private static boolean mayBeElsewhere(Throwable error) {
+        return error instanceof ObjectMissing || error instanceof ForeignObject;
+    }
+
+    private Mono<Form> form(ObjectName name) {
+        return objects.facts(name).map(facts -> new Form(ObjectNames.parse(name).orElseThrow(), facts));
+    }
+
+    /** Emits the object beside the normal name, or else all encrypted ones. Fails with {@code why} if there are none. */
+    private Mono<List<Form>> otherForms(WalSegmentName segment, Throwable why) {
+        ObjectName normal = objectOf(segment);
+        return objects.names(normal.value() + ".").collectList().flatMap(others -> {
+            List<ObjectName> beside = others.stream()
+                    .filter(name -> name.value().startsWith(ObjectNames.againPrefix(normal)))
+                    .toList();
+            return switch (beside.size()) {
+                case 0 -> encrypted(others, why);
+                case 1 -> form(beside.get(0)).map(List::of);
+                default ->
+                    Mono.error(new IntegrityFailed(normal + " is stored " + beside.size() + " times, as " + beside));
+            };
+        });
+    }
+
+    /** Only the metadata tells a partial segment, which never stands for the complete one. */
+    private Mono<List<Form>> encrypted(List<ObjectName> others, Throwable why) {
+        AtomicReference<Throwable> failure = new AtomicReference<>(why);
+        return Flux.fromIterable(others)
+                .filter(name -> ObjectNames.parse(name)
+                        .filter(parsed -> parsed.original() instanceof CatalogName.AsFound)
+                        .isPresent())
+                .transform(inTurn(
+                        name -> form(name)
+                                .onErrorResume(
+                                        Unreadable::isDamagedOrMissing,
+                                        damage -> Mono.fromRunnable(() -> failure.set(damage))),
+                        1))
+                .filter(form -> !form.facts().json().has("partial"))
+                .collectList()
+                .flatMap(forms -> forms.isEmpty() ? Mono.error(requireNonNull(failure.get())) : Mono.just(forms));
+    }
+}

@@ -1,0 +1,48 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.tde.KeyChoice;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code restore} for clusters that pg_tde encrypts. */
+final class KeyOptions {
+    @Option(
+            names = "--principal-key",
+            paramLabel = "PROVIDER:NAME",
+            description =
+                    "Wrap pg_tde's keys anew under this principal key, of a provider in keys.provider; data stays as it is.")
+    @Nullable
+    String principalKey;
+
+    @Option(
+            names = "--new-internal-keys",
+            description = "Encrypt every encrypted relation with a new internal key of pg_tde.")
+    boolean newInternalKeys;
+
+    @Option(
+            names = "--cipher",
+            paramLabel = "aes-128|aes-256",
+            description =
+                    "With --new-internal-keys: the cipher of all new keys. Otherwise each relation keeps its own.")
+    @Nullable
+    String cipher;
+
+    @Option(
+            names = "--plain-wal",
+            description = "Do without the server's principal key: WAL that is replayed lies unencrypted on the disk.")
+    boolean plainWal;
+
+    KeyChoice choice() {
+        if (cipher != null && !newInternalKeys) {
+            throw new UsageError(
+                    "--cipher has no effect without --new-internal-keys: a relation's key decides its cipher",
+                    "add --new-internal-keys");
+        }
+        KeyChoice.NewKeys internalKeys = cipher == null ? new KeyChoice.NewKeys(null) : KeyChoice.NewKeys.parse(cipher);
+        return new KeyChoice(
+                principalKey == null ? null : KeyChoice.Named.parse(principalKey),
+                plainWal ? KeyChoice.Wal.PLAIN : KeyChoice.Wal.AS_ON_ORIGIN,
+                newInternalKeys ? internalKeys : null);
+    }
+}

@@ -1,0 +1,104 @@
+package io.tidemark.pipeline.restore.plan;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.directory.UnarchivedWal;
+import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
+import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.tde.replay.KeysOfReplay;
+import io.tidemark.pipeline.tde.replay.ReplayedKeys;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Finds out what happened to pg_tde between the backup and the target: in the WAL, in later captures, and in the old cluster. */
+final class LaterKeySearch {
+    private final RestoreRequest request;
+    private final RestorePlan.Draft draft;
+    private final WalSegmentSize size;
+    private final StoredSegments stored;
+    private final UnarchivedWal unarchived;
+    private final CaptureReader captures;
+
+    LaterKeySearch(RestoreRequest request, RestorePlan.Draft draft) {
+        this.request = request;
+        this.draft = draft;
+        this.size = draft.segmentSize();
+        this.stored = ReplayedLog.of(draft).stored();
+        this.unarchived = draft.system().unarchived();
+        this.captures =
+                new CaptureReader(draft.source().objects(), draft.system().system());
+    }
+
+    /** Emits whether the repository has any key files of pg_tde. This costs a cluster without pg_tde one request. */
+    Mono<Boolean> hasCaptures() {
+        return captures.all().hasElements();
+    }
+
+    /** Returns the position after the last record that recovery reads. */
+    Lsn end() {
+        Lsn wal = draft.wal().end(size);
+        Lsn until = draft.until().isBefore(wal) ? draft.until() : wal;
+        return draft.stop()
+                .position()
+                .map(stop -> stop.plus(1))
+                .filter(until::isAfter)
+                .orElse(until);
+    }
+
+    /** Searches all WAL that recovery replays. */
+    Mono<ReplayedKeys> inAllWal() {
+        return since(draft.backup().redo());
+    }
+
+    /** Searches only the WAL from the first segment on that the repository does not have. */
+    Mono<ReplayedKeys> inOldWal() {
+        WalSegmentName archived = draft.archivedThrough();
+        return since(archived == null ? draft.backup().redo() : archived.end(size));
+    }
+
+    /** The restored {@code pg_wal} also gets old segments after the target, and must not have them in plain. */
+    private Mono<ReplayedKeys> since(Lsn from) {
+        return (draft.wal().through() == null
+                        ? Mono.just(ReplayedKeys.NONE)
+                        : new KeysOfReplay(stored, size, unarchived)
+                                .between(draft.path().history(), from, end()))
+                .map(found -> found.orEncrypted(unarchived.firstEncrypted()));
+    }
+
+    /** @param inBackup the key files of a backup that has no capture */
+    Mono<LaterKeyFiles> files(ReplayedKeys replay, TdeFiles inBackup) {
+        WalSegmentName through = draft.wal().through();
+        boolean replaces = request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER;
+        return Mono.zip(
+                        at(replay.encrypted()),
+                        at(through == null ? null : draft.path().segmentAt(end().plus(-1), size)),
+                        at(replaces ? through : null))
+                .map(found -> new LaterKeyFiles(
+                        inBackup,
+                        found.getT1(),
+                        found.getT2(),
+                        replaces ? List.of(unarchived.keyFilesOfCluster(), found.getT3()) : List.of(found.getT2()),
+                        replay,
+                        draft.backup().timeline(),
+                        draft.path().timeline()));
+    }
+
+    /** Emits the key files that the server had when it archived a segment; none if they are not known. */
+    private Mono<TdeFiles> at(@Nullable WalSegmentName segment) {
+        if (segment == null) {
+            return Mono.just(TdeFiles.none());
+        }
+        return Mono.justOrEmpty(unarchived.keyFilesOf(segment))
+                .switchIfEmpty(stored.find(segment).flatMap(form -> captures.filesAt(form.facts())))
+                .map(files -> files.within(TdeFiles.Scope.WAL))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .defaultIfEmpty(TdeFiles.none());
+    }
+}

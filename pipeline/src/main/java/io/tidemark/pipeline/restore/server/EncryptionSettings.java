@@ -1,0 +1,60 @@
+package io.tidemark.pipeline.restore.server;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a restored server from encrypting less than its origin. The configuration comes back as old as the backup, and the WAL
+ * does not record a change of pg_tde's settings. Pure.
+ *
+ * @param settings for {@code postgresql.auto.conf}
+ * @param notes what the user should know
+ */
+public record EncryptionSettings(List<ServerSetting> settings, List<String> notes) {
+    public static final String WAL_ENCRYPT = "pg_tde.wal_encrypt";
+    public static final String CIPHER = "pg_tde.cipher";
+
+    private static final Set<String> ON = Set.of("on", "true", "yes", "1", "t", "y");
+
+    /** The values that encrypt more than the default. Only the old cluster's configuration shows them. */
+    private static final List<ServerSetting> STRICTER = List.of(
+            new ServerSetting(CIPHER, "aes_256"),
+            new ServerSetting("pg_tde.enforce_encryption", "on"),
+            new ServerSetting("default_table_access_method", "tde_heap"));
+
+    /**
+     * @param needed the values that the keys show, or that the user has asked for
+     * @param restored the configuration files in the backup; later ones override earlier ones
+     * @param replaced those of the cluster that the restore replaces; empty if they do not count
+     */
+    public static EncryptionSettings of(Map<String, String> needed, List<String> restored, List<String> replaced) {
+        Map<String, String> wanted = new TreeMap<>(needed);
+        STRICTER.stream()
+                .filter(setting -> has(replaced, setting))
+                .forEach(setting -> wanted.putIfAbsent(setting.name(), setting.value()));
+        List<ServerSetting> settings = wanted.entrySet().stream()
+                .map(one -> new ServerSetting(one.getKey(), one.getValue()))
+                .filter(setting -> !has(restored, setting))
+                .toList();
+        return new EncryptionSettings(
+                settings,
+                settings.isEmpty()
+                        ? List.of()
+                        : List.of("the configuration in the backup does not have these settings for encryption, and"
+                                + " postgresql.auto.conf gets them: "
+                                + settings.stream().map(ServerSetting::line).collect(Collectors.joining(", "))));
+    }
+
+    private static boolean has(List<String> files, ServerSetting setting) {
+        return AutoConf.line(setting.name(), files)
+                .map(line -> AutoConf.value(line).toLowerCase(Locale.ROOT))
+                .filter(value -> setting.value().equals("on")
+                        ? ON.contains(value)
+                        : setting.value().equals(value))
+                .isPresent();
+    }
+}

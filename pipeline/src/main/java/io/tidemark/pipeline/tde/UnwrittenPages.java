@@ -1,0 +1,125 @@
+package io.tidemark.pipeline.tde;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.wal.WalCipher;
+import io.tidemark.crypto.tde.wal.WalEncryptionRange;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/**
+ * Recognizes pages of a WAL file that the server has not written yet. They hold zeros, or what the file held before PostgreSQL
+ * recycled it. With pg_tde, that older content decrypts to noise, and so does new WAL whose key is not known. This class tells
+ * them apart by trying the names that the file may have had. For one thread at a time; closing it wipes the keystream.
+ */
+public final class UnwrittenPages implements AutoCloseable {
+    /** How much of a page is looked at. It ends with the page's address. */
+    public static final int BYTES = 16;
+
+    private static final int ADDRESS = 8;
+    /** PostgreSQL recycles at most {@code max_wal_size}. This is 1 TiB of segments of the usual size. */
+    private static final int MOST_EARLIER = 1 << 16;
+    /** At a promotion, PostgreSQL also recycles the later segments of the old timeline. */
+    private static final int MOST_LATER = 1 << 8;
+
+    private static final int MOST_TIMELINES = 16;
+    /** A search in vain takes seconds. After so many, the keys are wrong, and the other files are not searched. */
+    private static final int MOST_IN_VAIN = 2;
+
+    private final WalRangeTable ranges;
+    private final WalSegmentSize size;
+    private final WalCipher cipher;
+    private final ByteBuffer tried = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private long lastDistance;
+    private int inVain;
+
+    /** @param ranges the WAL keys of the server that had the files, lent. Ranges without a key are not tried */
+    public UnwrittenPages(WalRangeTable ranges, WalSegmentSize size) {
+        this.ranges = ranges;
+        this.size = size;
+        this.cipher = new WalCipher(
+                WalRangeTable.of(ranges.ranges().stream()
+                        .map(range -> range.key() == null ? WalEncryptionRange.plain(range.start()) : range)
+                        .toList()),
+                size);
+    }
+
+    /**
+     * Returns whether a page holds nothing that was written as a part of this segment.
+     *
+     * @param offset of the page in the file
+     * @param found the first {@link #BYTES} of the page as they are in the file, lent
+     */
+    public boolean isUnwritten(WalSegmentName segment, long offset, ByteBuffer found) {
+        long own = segment.start(size).value() + offset;
+        long plain = load(found).getLong(ADDRESS);
+        if (isZero() || (plain != own && plain != 0 && plain % size.bytes() == offset && plain >>> 56 == 0)) {
+            return true;
+        }
+        if (ranges.ranges().isEmpty() || inVain >= MOST_IN_VAIN) {
+            return false;
+        }
+        // Files that follow each other were mostly recycled together.
+        if (wasAt(segment, lastDistance, offset, found) || isZeroUnderAnEarlierKey(segment, offset, found)) {
+            return true;
+        }
+        long before = Math.min(MOST_EARLIER, Long.divideUnsigned(own, size.bytes()));
+        for (long distance = -MOST_LATER; distance <= before; distance++) {
+            if (wasAt(segment, distance, offset, found)) {
+                lastDistance = distance;
+                return true;
+            }
+        }
+        inVain++;
+        return false;
+    }
+
+    /** At a promotion, the server writes zeros to the end of the segment. After a restart, another key is in charge of that part. */
+    private boolean isZeroUnderAnEarlierKey(WalSegmentName segment, long offset, ByteBuffer found) {
+        WalLocation page =
+                new WalLocation(segment.timeline(), segment.start(size).plus(offset));
+        for (WalEncryptionRange range : ranges.ranges()) {
+            if (range.key() != null) {
+                try (WalCipher earlier = new WalCipher(WalRangeTable.of(List.of(range)), size)) {
+                    earlier.decrypt(page, load(found));
+                }
+                if (isZero()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the page is of the segment that is so many segments earlier, on this timeline or a recent one. */
+    private boolean wasAt(WalSegmentName segment, long distance, long offset, ByteBuffer found) {
+        long address = segment.start(size).value() - distance * size.bytes() + offset;
+        long newest = segment.timeline().number();
+        for (long timeline = newest; timeline > Math.max(0, newest - MOST_TIMELINES); timeline--) {
+            cipher.decrypt(new WalLocation(TimelineId.of(timeline), new Lsn(address)), load(found));
+            // The server writes zeros after a switch record, and after the part that it copies to a new timeline.
+            if (isZero() || (tried.getLong(ADDRESS) == address && (distance != 0 || timeline != newest))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private ByteBuffer load(ByteBuffer found) {
+        return tried.put(0, found, found.position(), BYTES);
+    }
+
+    private boolean isZero() {
+        return tried.getLong(0) == 0 && tried.getLong(ADDRESS) == 0;
+    }
+
+    @Override
+    public void close() {
+        cipher.close();
+    }
+}

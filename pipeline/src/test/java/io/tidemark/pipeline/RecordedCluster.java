@@ -1,0 +1,205 @@
+package io.tidemark.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.luben.zstd.ZstdInputStream;
+import io.tidemark.crypto.SecretBytes;
+import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.KeyRing;
+import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.crypto.tde.keys.WalKeyFile;
+import io.tidemark.crypto.tde.wal.WalCipher;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
+import io.tidemark.pipeline.cli.Commands;
+import io.tidemark.pipeline.cli.command.Console;
+import io.tidemark.pipeline.cli.command.Contract;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.GlobalOptions;
+import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import reactor.core.publisher.Mono;
+
+/** A cluster that was recorded from a server with pg_tde, with a repository. See {@code recorded/README.md} in the resources. */
+final class RecordedCluster {
+    static final WalSegmentSize SIZE = WalSegmentSize.MIN;
+
+    private static final Map<String, byte[]> FILES = unpacked();
+
+    final Path directory;
+    final Path data;
+    private final List<String> settings = new ArrayList<>();
+
+    record Ended(int code, String said) {}
+
+    RecordedCluster(Path directory) throws IOException {
+        this.directory = directory;
+        this.data = directory.resolve("data");
+        write(directory.resolve("box.key"), new byte[32]);
+        write(directory.resolve("other.per"), file("other.per"));
+        bringKeyRing();
+        Files.createDirectory(directory.resolve("repository"));
+        settings.addAll(List.of(
+                "cluster.prod.data-directory=" + data,
+                "cluster.prod.tde.providers.other=other",
+                "repository.local.directory=" + directory.resolve("repository"),
+                "daemon.start=never",
+                "keys.memory=" + directory.resolve("memory"),
+                "keys.provider.box.file=" + directory.resolve("box.key"),
+                "keys.provider.other.file=" + directory.resolve("other.per"),
+                "keys.recipients.0.provider=box"));
+        // A restore looks for the installation beside the launcher.
+        Files.createDirectory(directory.resolve("lib"));
+        Files.createDirectory(data);
+        must("init", "--without-recovery-key");
+    }
+
+    private static Map<String, byte[]> unpacked() {
+        Map<String, byte[]> files = new TreeMap<>();
+        try (TarArchiveInputStream in = new TarArchiveInputStream(
+                new ZstdInputStream(RecordedCluster.class.getResourceAsStream("/recorded/story.tar.zst")))) {
+            for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                files.put(entry.getName(), in.readAllBytes());
+            }
+            return files;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static byte[] file(String name) {
+        return FILES.get(name).clone();
+    }
+
+    static void write(Path file, byte[] content) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.write(file, content);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    void set(String setting) {
+        settings.add(setting);
+    }
+
+    void bringKeyRing() throws IOException {
+        write(directory.resolve("keyring.per"), file("keyring.per"));
+    }
+
+    void loseKeyRing() throws IOException {
+        Files.delete(directory.resolve("keyring.per"));
+    }
+
+    /** Puts the data directory into the state of one of the recorded moments. */
+    RecordedCluster at(String moment) throws IOException {
+        ScratchDirectory.delete(data);
+        Files.createDirectory(data, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        for (String name : FILES.keySet()) {
+            if (name.startsWith(moment + "/")) {
+                Path path = data.resolve(name.substring(moment.length() + 1));
+                if (name.endsWith("/")) {
+                    Files.createDirectories(path);
+                } else {
+                    write(path, file(name));
+                }
+            }
+        }
+        return this;
+    }
+
+    Ended backup() {
+        return must("backup", "--from-directory", data.toString());
+    }
+
+    /** Returns the name of a segment of timeline 1 by its last digit. */
+    static String segment(char digit) {
+        return "00000001000000000000000" + digit;
+    }
+
+    /** Puts segments of timeline 1 into {@code pg_wal}, by their last digits. */
+    void leave(String digits) throws IOException {
+        for (char digit : digits.toCharArray()) {
+            leave(segment(digit), "keyring.per");
+        }
+    }
+
+    /** Puts a segment into {@code pg_wal}, as the server with the present keys wrote it. */
+    void leave(String segment, String ring) throws IOException {
+        write(data.resolve("pg_wal/" + segment), ciphered(data, file(ring), segment, file("wal/" + segment)));
+    }
+
+    void archive(String digits) throws IOException {
+        leave(digits);
+        digits.chars().forEach(digit -> push(segment((char) digit)));
+    }
+
+    void push(String name) {
+        must("archive-push", data.resolve("pg_wal/" + name).toString());
+    }
+
+    /** Encrypts or decrypts a segment in place, with the WAL keys of a data directory. */
+    static byte[] ciphered(Path cluster, byte[] ring, String segment, byte[] wal) throws IOException {
+        WalKeyFile keys = WalKeyFile.read(ByteBuffer.wrap(Files.readAllBytes(cluster.resolve("pg_tde/wal_keys"))));
+        WalSegmentName name = WalSegmentName.parse(segment);
+        try (SecretBytes principal = principalKey(ring, keys.header().orElseThrow());
+                WalRangeTable table = WalRangeTable.open(keys, principal);
+                WalCipher cipher = new WalCipher(table, SIZE)) {
+            cipher.decrypt(new WalLocation(name.timeline(), name.start(SIZE)), ByteBuffer.wrap(wal));
+        }
+        return wal;
+    }
+
+    static SecretBytes principalKey(byte[] ring, PrincipalKeyHeader header) {
+        try (KeyRing keys = KeyRing.read(ring)) {
+            return keys.named(header.info().name()).get(0).key().duplicate();
+        }
+    }
+
+    Ended must(String... words) {
+        Ended ended = run(words);
+        assertThat(ended.code()).as(ended.said()).isZero();
+        return ended;
+    }
+
+    /** Runs a command in this process. */
+    Ended run(String... words) {
+        String[] all = Stream.concat(Stream.of(words), settings.stream().map("--set="::concat))
+                .toArray(String[]::new);
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(said, /* autoFlush= */ true, StandardCharsets.UTF_8);
+        Invocation invocation = Commands.parse(all);
+        Wiring wiring = new Wiring(
+                invocation.options(),
+                new Console(out, Console.Sink.OTHER, out, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL),
+                Contract.of(all));
+        // A restore writes the path of the launcher into restore_command.
+        System.setProperty(
+                "tidemark.launcher", directory.resolve("bin/tidemark").toString());
+        ExitCode code = Mono.defer(() -> invocation.verb().run(wiring))
+                .doOnError(failure -> out.println(ErrorText.of(failure)))
+                .doOnError(failure -> ExitCode.of(failure) == ExitCode.BUG, failure -> failure.printStackTrace(out))
+                .onErrorResume(failure -> Mono.just(ExitCode.of(failure)))
+                .defaultIfEmpty(ExitCode.DONE)
+                .block();
+        System.clearProperty("tidemark.launcher");
+        wiring.settle();
+        return new Ended(code.number(), said.toString(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,50 @@
+package io.tidemark.pipeline.tde;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.wal.WalCipher;
+import io.tidemark.crypto.tde.wal.WalEncryptionRange;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class UnwrittenPagesTest {
+    private static final WalSegmentSize SIZE = WalSegmentSize.MIN;
+    private static final WalSegmentName SEGMENT = WalSegmentName.parse("000000030000000000000019");
+    private static final int PAGE = 0xFC000;
+
+    private static WalLocation at(long offset) {
+        return new WalLocation(SEGMENT.timeline(), SEGMENT.start(SIZE).plus(offset));
+    }
+
+    private static ByteBuffer zerosUnder(WalEncryptionRange range) {
+        ByteBuffer page = ByteBuffer.allocate(UnwrittenPages.BYTES);
+        try (WalCipher cipher = new WalCipher(WalRangeTable.of(List.of(range)), SIZE)) {
+            cipher.encrypt(at(PAGE), page);
+        }
+        return page.clear();
+    }
+
+    /** At a promotion, the server fills the new timeline's first segment with encrypted zeros. Each start brings a new key. */
+    @Test
+    void zerosUnderTheKeyFromBeforeARestart_areUnwritten_butNotThoseUnderAnUnknownKey() {
+        try (InternalKey promotion = InternalKey.random(InternalKey.Cipher.AES_128, new SecureRandom());
+                InternalKey restart = InternalKey.random(InternalKey.Cipher.AES_128, new SecureRandom());
+                InternalKey lost = InternalKey.random(InternalKey.Cipher.AES_128, new SecureRandom())) {
+            WalEncryptionRange first = WalEncryptionRange.encrypted(at(0), promotion);
+            WalRangeTable ranges = WalRangeTable.of(List.of(first, WalEncryptionRange.encrypted(at(0xE000), restart)));
+
+            try (UnwrittenPages pages = new UnwrittenPages(ranges, SIZE)) {
+                assertThat(pages.isUnwritten(SEGMENT, PAGE, zerosUnder(first))).isTrue();
+                assertThat(pages.isUnwritten(SEGMENT, PAGE, zerosUnder(WalEncryptionRange.encrypted(at(0), lost))))
+                        .isFalse();
+            }
+        }
+    }
+}
