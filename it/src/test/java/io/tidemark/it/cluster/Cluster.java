@@ -1,5 +1,7 @@
 package io.tidemark.it.cluster;
 
+import io.tidemark.crypto.SecretBytes;
+import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.pipeline.extras.demo.Product;
@@ -52,6 +54,7 @@ public final class Cluster implements AutoCloseable {
     private String root = "";
     private String keys;
     private @Nullable PgTde tde;
+    private boolean keysLater;
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
@@ -117,6 +120,26 @@ public final class Cluster implements AutoCloseable {
     public Cluster withPgTde() {
         tde = PgTde.installed();
         return this;
+    }
+
+    /** Leaves it to the test to load pg_tde and to give it keys. A restore may rename the data directory. */
+    public Cluster withKeysSetUpLater() {
+        keysLater = true;
+        environment.scratch().account().give(directory);
+        return this;
+    }
+
+    /** Adds the provider {@code other}, a key ring with the key {@link PgTde#OTHER_KEY}. */
+    public Cluster withOtherPrincipalKey() {
+        try (SecretBytes key = SecretBytes.copyOf(ascii("0123456789abcdef"))) {
+            Path ring = newFile("other.per", KeyRing.record(PgTde.OTHER_KEY, key));
+            return withKeys(keys.replace("  provider:\n", "  provider:\n    other: { file: " + ring + " }\n"));
+        }
+    }
+
+    /** The file with pg_tde's principal keys. */
+    public Path keyRing() {
+        return directory.resolve("ring/keyring.per");
     }
 
     /** Returns a cluster with its own copy of Tidemark, for tests that damage the installation. */
@@ -345,8 +368,9 @@ public final class Cluster implements AutoCloseable {
                 "autovacuum", "off",
                 "log_min_messages", "info"));
         all.putAll(settings);
-        if (tde != null) {
-            tde.encrypt(server, newDirectory("ring").resolve("keyring.per"));
+        if (tde != null && !keysLater) {
+            newDirectory("ring");
+            tde.encrypt(server, keyRing());
         }
         server.configure(all);
         return server;
@@ -524,6 +548,18 @@ public final class Cluster implements AutoCloseable {
             row.next();
             return String.valueOf(row.getString(1));
         }
+    }
+
+    /** Returns the first column of all rows. */
+    public static List<String> texts(Connection session, String sql) throws SQLException {
+        List<String> texts = new ArrayList<>();
+        try (Statement statement = session.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            while (row.next()) {
+                texts.add(row.getString(1));
+            }
+        }
+        return texts;
     }
 
     /** Stops a server and removes its data directory. */

@@ -3,11 +3,8 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Checks a restored server with amcheck, on every table and B-tree index, and looks for wrong page checksums. */
 public final class IntegrityCheck {
@@ -24,24 +21,13 @@ public final class IntegrityCheck {
                     WHERE a.amname = 'btree' AND c.relpersistence = 'p' AND i.indisready AND i.indisvalid
                     """);
         }
-        assertThat(lines(session, """
+        assertThat(Cluster.texts(session, """
                         SELECT c.relname || ' block ' || h.blkno || ': ' || h.msg
                         FROM pg_class c JOIN pg_am a ON a.oid = c.relam, LATERAL verify_heapam(c.oid) h
                         WHERE c.relkind IN ('r', 't', 'm') AND a.amname = 'heap' AND c.relpersistence = 'p'
                         """)).as("what verify_heapam finds").isEmpty();
-        assertThat(lines(session, "SELECT coalesce(sum(checksum_failures), 0)::text FROM pg_stat_database"))
+        assertThat(Cluster.texts(session, "SELECT coalesce(sum(checksum_failures), 0)::text FROM pg_stat_database"))
                 .as("pages with a wrong checksum")
                 .containsExactly("0");
-    }
-
-    private static List<String> lines(Connection session, String sql) throws SQLException {
-        List<String> lines = new ArrayList<>();
-        try (Statement statement = session.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                lines.add(rows.getString(1));
-            }
-        }
-        return lines;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.it.cluster;
 
+import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +18,8 @@ import org.opentest4j.TestAbortedException;
  * @param installation the directory with {@code bin}
  */
 public record PgTde(Path installation) {
+    public static final String OTHER_KEY = "elsewhere";
+
     static final int MAJOR = 17;
 
     /** @throws TestAbortedException if no installation is configured */
@@ -58,5 +61,20 @@ public record PgTde(Path installation) {
         for (String what : List.of("create", "set_default", "set_server")) {
             Cluster.execute(session, "SELECT pg_tde_" + what + arguments);
         }
+    }
+
+    /** Adds a global provider for a KMIP server. */
+    public static void addProvider(Connection session, String name, Cluster cluster, KmsServer kms)
+            throws SQLException {
+        Cluster.execute(
+                session,
+                "SELECT pg_tde_add_global_key_provider_kmip('%s', '%s', %d, '%s', '%s', '%s')"
+                        .formatted(
+                                name,
+                                kms.host(),
+                                kms.port(),
+                                cluster.newFile("client-alice.crt", kms, "client-alice.crt"),
+                                cluster.newFile("client-alice.key", kms, "client-alice.key"),
+                                cluster.newFile("ca.crt", kms, "ca.crt")));
     }
 }

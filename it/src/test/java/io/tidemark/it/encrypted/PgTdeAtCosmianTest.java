@@ -34,15 +34,7 @@ final class PgTdeAtCosmianTest {
             PostgresServer server = cluster.newServer(Map.of());
             server.start();
             try (Connection session = server.connect()) {
-                Cluster.execute(
-                        session,
-                        "SELECT pg_tde_add_global_key_provider_kmip('kms', '%s', %d, '%s', '%s', '%s')"
-                                .formatted(
-                                        kms.host(),
-                                        kms.port(),
-                                        cluster.newFile("client-alice.crt", kms, "client-alice.crt"),
-                                        cluster.newFile("client-alice.key", kms, "client-alice.key"),
-                                        cluster.newFile("ca.crt", kms, "ca.crt")));
+                PgTde.addProvider(session, "kms", cluster, kms);
                 PgTde.rotate(session, "at-cosmian", "kms");
                 ledger.create(session);
                 ledger.write(session, 50);

@@ -22,8 +22,8 @@ final class Accidents {
         history.restart();
     }
 
-    /** Shuts production down, lets it crash, or kills it. Returns whether it was shut down. */
-    static boolean stopSomehow(History history) throws SQLException, IOException {
+    /** Shuts production down, lets it crash, or kills it. */
+    static void stopSomehow(History history) throws SQLException, IOException {
         Production production = history.production();
         int how = history.random().nextInt(4);
         if (how == 0) {
@@ -36,7 +36,6 @@ final class Accidents {
             history.note("crash");
             production.crash();
         }
-        return how == 0;
     }
 
     /** A server asks the archive when it is promoted, so the archive must answer. */
@@ -68,13 +67,19 @@ final class Accidents {
         Backups.online(history);
         history.archiveEverything();
         String name = production.newName("standby");
-        PostgresServer standby = new Restores(history).beside(name, "--same-cluster");
+        PostgresServer standby = new Restores(history)
+                .beside(
+                        name,
+                        history.layout().encrypted() && history.random().nextBoolean()
+                                ? new String[] {"--same-cluster", "--new-internal-keys"}
+                                : new String[] {"--same-cluster"});
         Path data = standby.dataDirectory();
         production.linkConfiguration(data);
         Cluster.makeStandby(
                 standby,
-                "recovery_target_timeline = 'latest'",
-                "primary_conninfo = '" + production.cluster().connection(production.server()) + "'");
+                "primary_conninfo = '" + production.cluster().connection(production.server()) + "'",
+                "max_standby_archive_delay = -1",
+                "max_standby_streaming_delay = -1");
         standby.start();
         try (Connection session = standby.connect()) {
             Writes.rows(history);
@@ -145,6 +150,21 @@ final class Accidents {
         history.note(outage.name());
         history.production().outage(outage);
         Writes.rows(history);
+    }
+
+    /** pg_tde's key ring is away for Tidemark alone, so that WAL is archived and a backup is taken still encrypted. */
+    static void withoutPrincipalKey(History history) throws IOException, SQLException {
+        history.production().hideKeyRing();
+        Writes.table(history);
+        Writes.rows(history);
+        history.archiveEverything();
+        if (history.random().nextBoolean()) {
+            Backups.online(history);
+        }
+        history.production().showKeyRing();
+        if (history.random().nextInt(3) == 0) {
+            history.tidemark(List.of("wal", "convert"));
+        }
     }
 
     /** Ends the outage. The WAL that has waited is archived late, but the segment that is being written is not. */

@@ -1,11 +1,10 @@
 package io.tidemark.it.history;
 
+import io.tidemark.it.cluster.Cluster;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,7 +42,7 @@ record Contents(Map<String, Map<Integer, String>> tables, Set<String> databases)
     /** Reads a server. A database that DROP DATABASE has begun to remove gets another name, so that it never looks right. */
     static Contents of(Connection session) throws SQLException {
         Map<String, Map<Integer, String>> tables = new TreeMap<>();
-        for (String table : names(session, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'")) {
+        for (String table : Cluster.texts(session, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'")) {
             Map<Integer, String> rows = new TreeMap<>();
             try (Statement statement = session.createStatement();
                     ResultSet row = statement.executeQuery("SELECT id, content FROM " + table)) {
@@ -53,21 +52,10 @@ record Contents(Map<String, Map<Integer, String>> tables, Set<String> databases)
             }
             tables.put(table, rows);
         }
-        return new Contents(tables, new TreeSet<>(names(session, """
+        return new Contents(tables, new TreeSet<>(Cluster.texts(session, """
                 SELECT datname || CASE datconnlimit WHEN -2 THEN ' (invalid)' ELSE '' END
                 FROM pg_database WHERE datname LIKE 'db%'
                 """)));
-    }
-
-    private static List<String> names(Connection session, String sql) throws SQLException {
-        List<String> names = new ArrayList<>();
-        try (Statement statement = session.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            while (row.next()) {
-                names.add(row.getString(1));
-            }
-        }
-        return names;
     }
 
     @Override

@@ -44,7 +44,11 @@ final class HostedCommands implements AutoCloseable {
                                         .toString(),
                                 "-Xmx512m",
                                 "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
+                                // Only the optimizing compiler uses the processor's instructions for AES-GCM. It need
+                                // not compile much else.
+                                "-XX:Tier4InvocationThreshold=50000",
+                                "-XX:Tier4MinInvocationThreshold=6000",
+                                "-XX:Tier4CompileThreshold=150000",
                                 "-XX:ActiveProcessorCount=" + processors,
                                 "-Dtidemark.launcher=" + launcher,
                                 "-cp",

@@ -50,6 +50,11 @@ record Layout(
                         || Boolean.getBoolean("tidemark.encrypted"));
     }
 
+    /** Whether pg_tde has its principal keys at a KMIP server, and not in a key ring. */
+    boolean keyServer() {
+        return encrypted && linkedConfiguration;
+    }
+
     boolean hasSecondRepository() {
         return repositories.size() > 1;
     }

@@ -2,7 +2,10 @@ package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.kmip.KmsServer;
+import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,10 +37,14 @@ final class Production implements AutoCloseable {
         KEYS
     }
 
+    /** A principal key that the origin does not use. */
+    static final String OTHER_KEY = "other:" + PgTde.OTHER_KEY;
+
     private final TestEnvironment environment;
     private final Layout layout;
     private final Cluster cluster;
     private final PostgresServer server;
+    private final @Nullable KmsServer kms;
     private @Nullable Path mounted;
     private @Nullable Connection session;
     private @Nullable Outage outage;
@@ -45,10 +53,11 @@ final class Production implements AutoCloseable {
     Production(TestEnvironment environment, S3Servers buckets, Layout layout) throws IOException {
         this.environment = environment;
         this.layout = layout;
+        kms = layout.keyServer() ? PyKmip.startedIn(environment.scratch().readable(environment.nextName())) : null;
         cluster = Cluster.withJavaOptions(
                 environment, layout.repositories(), "-XX:ActiveProcessorCount=" + layout.processors());
         if (layout.encrypted()) {
-            cluster.withPgTde();
+            cluster.withPgTde().withOtherPrincipalKey();
         }
         if (layout.bucket()) {
             cluster.inBucket("second", buckets.s3proxy().http());
@@ -81,6 +90,18 @@ final class Production implements AutoCloseable {
             Files.move(data().resolve("postgresql.conf"), cluster.directory().resolve("postgresql.conf"));
             linkConfiguration(data());
         }
+    }
+
+    /** Returns pg_tde's provider for the next principal key. */
+    String provider() throws SQLException {
+        if (kms == null) {
+            return "ring";
+        }
+        if (Cluster.text(session(), "SELECT count(*) FROM pg_tde_list_all_global_key_providers() WHERE name = 'kms'")
+                .equals("0")) {
+            PgTde.addProvider(session(), "kms", cluster, kms);
+        }
+        return "kms";
     }
 
     private void give(Path path) {
@@ -232,6 +253,16 @@ final class Production implements AutoCloseable {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
     }
 
+    /** Tidemark refuses a key ring that others can read. The server does not mind. */
+    /** The server has its principal keys in memory, and goes on without the file. */
+    void hideKeyRing() throws IOException {
+        Files.move(cluster.keyRing(), cluster.keyRing().resolveSibling("away"));
+    }
+
+    void showKeyRing() throws IOException {
+        Files.move(cluster.keyRing().resolveSibling("away"), cluster.keyRing(), StandardCopyOption.REPLACE_EXISTING);
+    }
+
     private Path brokenArchiving() {
         return cluster.directory().resolve("archiving-is-broken");
     }
@@ -252,5 +283,8 @@ final class Production implements AutoCloseable {
         outage(null);
         unmount();
         cluster.close();
+        if (kms != null) {
+            kms.close();
+        }
     }
 }

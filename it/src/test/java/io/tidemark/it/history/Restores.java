@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class Restores {
-    private static final Pattern TABLESPACE_HINT = Pattern.compile("--tablespace-map (/[^=\\s]+)=");
+    private static final Pattern TABLESPACE_HINT = Pattern.compile("--tablespace-map (/[^=\\s]+|pg_wal)=");
 
     private final History history;
     private final Production production;
@@ -63,12 +63,12 @@ final class Restores {
         Set<String> databases = target.expected().get(0).contents().databases();
         if (target.expected().size() == 1
                 && !databases.isEmpty()
-                && history.random().nextBoolean()
-                && !history.layout().encrypted()) {
+                && history.random().nextBoolean()) {
             String database = history.oneOf(History.words(List.copyOf(databases), "postgres"));
             words.addAll(List.of("--database", database));
             usable = Set.of(database);
         }
+        words.addAll(keyOptions());
         if (restored(words, target, List.of(directory), this::elsewhere)) {
             PostgresServer server = production.cluster().serverOn(name);
             verified(server, target, usable);
@@ -87,14 +87,28 @@ final class Restores {
     }
 
     private String elsewhere(String tablespace) {
-        return tablespace + "-" + production.newName("mapped");
+        return production.cluster().directory().resolve(tablespace) + "-" + production.newName("mapped");
+    }
+
+    /** Draws what a restore does with pg_tde's keys. */
+    List<String> keyOptions() {
+        if (!history.layout().encrypted()) {
+            return List.of();
+        }
+        return switch (history.random().nextInt(8)) {
+            case 0 -> List.of("--new-internal-keys");
+            case 1 -> List.of("--new-internal-keys", "--cipher", "aes-256");
+            case 2 -> List.of("--principal-key", Production.OTHER_KEY);
+            case 3 -> List.of("--principal-key", Production.OTHER_KEY, "--new-internal-keys");
+            default -> List.of();
+        };
     }
 
     /** Stops production in some way, and restores in its place or over it. */
     void production() throws IOException, SQLException {
         Writes.rows(history);
         long timeline = CommitLedger.timeline(production.session());
-        boolean archived = Accidents.stopSomehow(history) && history.isHealthy();
+        Accidents.stopSomehow(history);
         Target target = Target.drawn(history, Promises.of(history), Target.Wal.ARCHIVE_AND_DIRECTORY, timeline);
         boolean inPlace = history.random().nextBoolean();
         List<String> words = new ArrayList<>(target.words());
@@ -111,11 +125,9 @@ final class Restores {
             // Production must come back with all of its databases, or not at all.
             words.addAll(List.of("--database", "postgres"));
         }
-        // Some restores are refused for a reason that info does not know: a mount point cannot move, and pg_tde's
-        // WAL is replayed only from the archive.
-        boolean supported = !oneDatabase
-                && !(inPlace && production.hasMountedWal())
-                && (!history.layout().encrypted() || (inPlace && archived));
+        words.addAll(keyOptions());
+        // Some restores are refused for a reason that info does not know, such as a mount point that cannot move.
+        boolean supported = !oneDatabase && !(inPlace && production.hasMountedWal());
         if (!replaced(words, supported ? target : target.notPromised(), production.directories())) {
             history.restart();
         }
@@ -123,12 +135,17 @@ final class Restores {
 
     static boolean mayLoseDataDisk(History history) {
         return Accidents.mayPromote(history)
-                && !history.layout().encrypted()
                 && Files.isSymbolicLink(history.production().data().resolve("pg_wal"));
     }
 
     /** The data directory is lost, and the disks with {@code pg_wal} and the tablespaces survive. */
     void afterLostDataDisk() throws IOException, SQLException {
+        if (history.layout().encrypted()) {
+            // The key of the WAL is lost with the data directory, unless a segment was archived since the server
+            // started.
+            production.outage(null);
+            history.archiveEverything();
+        }
         Writes.rows(history);
         Target target = Target.head(history, CommitLedger.timeline(production.session()));
         production.crash();
@@ -252,6 +269,14 @@ final class Restores {
                 }
             }
             IntegrityCheck.check(session);
+            if (history.layout().encrypted()) {
+                assertThat(
+                                Cluster.text(
+                                        session,
+                                        "SELECT current_setting('pg_tde.wal_encrypt') || ' ' || (to_regclass('t0') IS NULL OR pg_tde_is_encrypted(to_regclass('t0')))"))
+                        .as("WAL and tables are encrypted")
+                        .isEqualTo("on true");
+            }
             return commit;
         }
     }

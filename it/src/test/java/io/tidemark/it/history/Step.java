@@ -12,6 +12,8 @@ enum Step {
     RESTORE_POINT(1, history -> true, Writes::restorePoint),
     ROTATE_PRINCIPAL_KEY(2, history -> history.layout().encrypted(), Writes::rotateKey),
 
+    WITHOUT_PRINCIPAL_KEY(
+            3, history -> history.layout().encrypted() && history.isHealthy(), Accidents::withoutPrincipalKey),
     BACKUP(4, history -> true, Backups::online),
     BACKUP_WHILE_STOPPED(1, History::isHealthy, Backups::stopped),
     EXPIRE(2, history -> true, Backups::expire),

@@ -24,6 +24,9 @@ final class Writes {
     static void begin(History history) throws SQLException {
         history.commit("CREATE EXTENSION amcheck", Contents.EMPTY);
         create(history, "t0", "");
+        if (history.layout().keyServer()) {
+            rotateKey(history);
+        }
         if (history.layout().tablespace()) {
             tablespace(history);
         }
@@ -131,7 +134,10 @@ final class Writes {
     }
 
     static void rotateKey(History history) throws SQLException {
-        PgTde.rotate(history.production().session(), history.production().newName("key"), "ring");
+        PgTde.rotate(
+                history.production().session(),
+                history.production().newName("key"),
+                history.production().provider());
         rows(history);
     }
 }

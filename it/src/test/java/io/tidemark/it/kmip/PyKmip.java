@@ -44,8 +44,18 @@ public final class PyKmip extends KmsProcess {
         }
     }
 
-    private PyKmip(Pki pki, int port, ChildServer process) {
+    private final Path log;
+
+    private PyKmip(Pki pki, int port, ChildServer process, Path log) {
         super(pki, port, process);
+        this.log = log;
+    }
+
+    /** Returns how often the server was asked for an operation, such as {@code Get}. */
+    public long requests(String operation) throws IOException {
+        return Files.readAllLines(log).stream()
+                .filter(line -> line.endsWith("Processing operation: " + operation))
+                .count();
     }
 
     /**
@@ -82,7 +92,7 @@ public final class PyKmip extends KmsProcess {
                 Map.of("CLOCK_AHEAD_SECONDS", Long.toString(setup.clockAhead.toSeconds())),
                 List.of(port),
                 directory.resolve("pykmip.log"));
-        PyKmip server = new PyKmip(pki, port, process);
+        PyKmip server = new PyKmip(pki, port, process, directory.resolve("pykmip.log"));
         server.start();
         return server;
     }

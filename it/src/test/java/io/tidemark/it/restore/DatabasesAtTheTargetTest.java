@@ -2,7 +2,6 @@ package io.tidemark.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -126,7 +125,6 @@ final class DatabasesAtTheTargetTest {
 
     @Test
     void database_isTheOneOfThatNameAtTheTarget_andOnlyTheLoginToAnotherOneFails() throws SQLException {
-        assumeTrue(!Boolean.getBoolean("tidemark.encrypted"), "--database does not take clusters that pg_tde encrypts");
         PostgresServer copy = promoted("some", "--database", "shop", "--database", "young");
 
         try (Connection bystander = copy.connect()) {
