@@ -253,7 +253,6 @@ final class Production implements AutoCloseable {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
     }
 
-    /** Tidemark refuses a key ring that others can read. The server does not mind. */
     /** The server has its principal keys in memory, and goes on without the file. */
     void hideKeyRing() throws IOException {
         Files.move(cluster.keyRing(), cluster.keyRing().resolveSibling("away"));
