@@ -337,7 +337,7 @@ final class BackupSourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"pg_tde/wal_keys", "pg_tde/5_keys", "pg_tde/1663_keys"})
     void run_whereAKeyFileOfPgTdeIsDamaged_isStoredAndNamesIt(String keys) throws IOException {
-        bench.cluster.write("pg_tde/1664_providers", new byte[1160]);
+        bench.cluster.write("pg_tde/1664_providers", new byte[0]);
         assertThat(paths(bench.run())).contains("pg_tde/1664_providers");
         bench.cluster.write(keys, new byte[320]);
 
