@@ -13,22 +13,29 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Recognizes pages of a WAL file that the server has not written yet. They hold zeros, or what the file held before PostgreSQL
- * recycled it. With pg_tde, that older content decrypts to noise, and so does new WAL whose key is not known. This class tells
- * them apart by trying the names that the file may have had. For one thread at a time; closing it wipes the keystream.
+ * Recognizes pages of a WAL file that the server has not written yet. Such a page holds zeros, or what the file held before
+ * PostgreSQL recycled it. In the first segment of a timeline it may also hold a copy of the page in which the timeline begins.
+ * Source: PostgreSQL 17, {@code XLogFileCopy}, which fills the rest of the file from the buffer that it has read last.
+ *
+ * <p>With pg_tde, all of that decrypts to noise, and so does new WAL whose key is not known. This class tells them apart: it tries
+ * the earlier keys, and the names that the file may have had. For one thread at a time; closing it wipes the keystream.
  */
 public final class UnwrittenPages implements AutoCloseable {
     /** How much of a page is looked at. It ends with the page's address. */
     public static final int BYTES = 16;
 
     private static final int ADDRESS = 8;
+    /** The second byte of {@code XLOG_PAGE_MAGIC} in all versions of PostgreSQL that Tidemark supports. */
+    private static final byte MAGIC = (byte) 0xD1;
+    /** Pages of WAL have at least this size, and begin at a multiple of it. */
+    private static final int SMALLEST_PAGE = 1024;
     /** PostgreSQL recycles at most {@code max_wal_size}. This is 1 TiB of segments of the usual size. */
     private static final int MOST_EARLIER = 1 << 16;
     /** At a promotion, PostgreSQL also recycles the later segments of the old timeline. */
     private static final int MOST_LATER = 1 << 8;
 
     private static final int MOST_TIMELINES = 16;
-    /** A search in vain takes seconds. After so many, the keys are wrong, and the other files are not searched. */
+    /** A search that finds nothing takes seconds. After this many, the keys count as wrong, and no other file is searched. */
     private static final int MOST_IN_VAIN = 2;
 
     private final WalRangeTable ranges;
@@ -57,15 +64,15 @@ public final class UnwrittenPages implements AutoCloseable {
      */
     public boolean isUnwritten(WalSegmentName segment, long offset, ByteBuffer found) {
         long own = segment.start(size).value() + offset;
-        long plain = load(found).getLong(ADDRESS);
-        if (isZero() || (plain != own && plain != 0 && plain % size.bytes() == offset && plain >>> 56 == 0)) {
+        load(found);
+        if (isZero() || isOtherPageThan(own)) {
             return true;
         }
         if (ranges.ranges().isEmpty() || inVain >= MOST_IN_VAIN) {
             return false;
         }
         // Files that follow each other were mostly recycled together.
-        if (wasAt(segment, lastDistance, offset, found) || isZeroUnderAnEarlierKey(segment, offset, found)) {
+        if (wasAt(segment, lastDistance, offset, found) || isFilledUnderAnEarlierKey(segment, offset, found)) {
             return true;
         }
         long before = Math.min(MOST_EARLIER, Long.divideUnsigned(own, size.bytes()));
@@ -79,21 +86,30 @@ public final class UnwrittenPages implements AutoCloseable {
         return false;
     }
 
-    /** At a promotion, the server writes zeros to the end of the segment. After a restart, another key is in charge of that part. */
-    private boolean isZeroUnderAnEarlierKey(WalSegmentName segment, long offset, ByteBuffer found) {
-        WalLocation page =
+    /**
+     * At a promotion, the server fills the segment to its end. After a restart, another key is in charge of that part. The file
+     * may have been recycled since, so each key is also tried in the segment in which the next one took over.
+     */
+    private boolean isFilledUnderAnEarlierKey(WalSegmentName segment, long offset, ByteBuffer found) {
+        List<WalEncryptionRange> all = ranges.ranges();
+        WalLocation own =
                 new WalLocation(segment.timeline(), segment.start(size).plus(offset));
-        for (WalEncryptionRange range : ranges.ranges()) {
-            if (range.key() != null) {
-                try (WalCipher earlier = new WalCipher(WalRangeTable.of(List.of(range)), size)) {
-                    earlier.decrypt(page, load(found));
-                }
-                if (isZero()) {
-                    return true;
-                }
+        for (int i = 0; i < all.size(); i++) {
+            WalLocation next = all.get(Math.min(i + 1, all.size() - 1)).start();
+            WalLocation last = new WalLocation(
+                    next.timeline(), next.lsn().alignedDown(size.bytes()).plus(offset));
+            if (all.get(i).key() != null && (isFilled(all.get(i), own, found) || isFilled(all.get(i), last, found))) {
+                return true;
             }
         }
         return false;
+    }
+
+    private boolean isFilled(WalEncryptionRange range, WalLocation page, ByteBuffer found) {
+        try (WalCipher earlier = new WalCipher(WalRangeTable.of(List.of(range)), size)) {
+            earlier.decrypt(page, load(found));
+        }
+        return isZero() || isEarlierPageOfSegment(page.lsn().value());
     }
 
     /** Returns whether the page is of the segment that is so many segments earlier, on this timeline or a recent one. */
@@ -102,8 +118,10 @@ public final class UnwrittenPages implements AutoCloseable {
         long newest = segment.timeline().number();
         for (long timeline = newest; timeline > Math.max(0, newest - MOST_TIMELINES); timeline--) {
             cipher.decrypt(new WalLocation(TimelineId.of(timeline), new Lsn(address)), load(found));
-            // The server writes zeros after a switch record, and after the part that it copies to a new timeline.
-            if (isZero() || (tried.getLong(ADDRESS) == address && (distance != 0 || timeline != newest))) {
+            // The server writes zeros after a switch record.
+            if (isZero()
+                    || isEarlierPageOfSegment(address)
+                    || (tried.getLong(ADDRESS) == address && (distance != 0 || timeline != newest))) {
                 return true;
             }
         }
@@ -112,6 +130,17 @@ public final class UnwrittenPages implements AutoCloseable {
 
     private ByteBuffer load(ByteBuffer found) {
         return tried.put(0, found, found.position(), BYTES);
+    }
+
+    /** Returns whether the bytes are the header of a page that is not at this position. */
+    private boolean isOtherPageThan(long own) {
+        long address = tried.getLong(ADDRESS);
+        return tried.get(1) == MAGIC && address != own && address % SMALLEST_PAGE == 0 && address >>> 56 == 0;
+    }
+
+    private boolean isEarlierPageOfSegment(long own) {
+        long address = tried.getLong(ADDRESS);
+        return isOtherPageThan(own) && address < own && address / size.bytes() == own / size.bytes();
     }
 
     private boolean isZero() {
