@@ -9,7 +9,9 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -93,6 +95,27 @@ final class FixedHistoriesTest {
             CommitLedger.Commit last = history.ledger().head();
             new Restores(history)
                     .copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
+        });
+    }
+
+    /** The new machine has none of the old directories. */
+    @Test
+    void tablespaceThatIsNewerThanTheBackup_comesBackWithoutItsDirectory_butNotOverOtherFiles() throws Exception {
+        histories.run(6, layout(Layout.Wal.PLAIN), history -> {
+            Production production = history.production();
+            Writes.tablespace(history);
+            history.archiveEverything();
+            production.stop();
+            Path tablespace = production.directories().get(1);
+
+            Path other = production.cluster().directory().resolve("other");
+            Programs.Outcome refused = history.tidemark(List.of("restore", "--same-cluster", "--to", other.toString()));
+            assertThat(refused.exit()).isEqualTo(8);
+            assertThat(refused.errors()).contains(tablespace.toString(), "files of another cluster");
+            assertThat(other).doesNotExist();
+
+            ScratchDirectory.delete(tablespace);
+            new Restores(history).replace(delta(history), Target.head(history, 1));
         });
     }
 

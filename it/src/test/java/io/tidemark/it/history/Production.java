@@ -221,7 +221,7 @@ final class Production implements AutoCloseable {
         List<Path> all = new ArrayList<>(List.of(data()));
         try (Stream<Path> tablespaces = Files.list(data().resolve("pg_tblspc"))) {
             for (Path link : Stream.concat(Stream.of(data().resolve("pg_wal")), tablespaces)
-                    .filter(Files::isSymbolicLink)
+                    .filter(link -> Files.isSymbolicLink(link) && Files.exists(link))
                     .toList()) {
                 all.add(link.toRealPath());
             }

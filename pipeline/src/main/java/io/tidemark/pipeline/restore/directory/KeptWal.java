@@ -35,9 +35,15 @@ import org.jspecify.annotations.Nullable;
  * @param files where each file is when the plan is made
  * @param ready the files that are complete, so that PostgreSQL can archive them
  * @param needed the settings that their replay needs, such as {@code max_connections}
+ * @param tablespaces the locations of the tablespaces that they create, by OID
  * @param all everything that the survey has found
  */
-public record KeptWal(Map<WalFileName, Path> files, Set<WalFileName> ready, StandbySettings needed, UnarchivedWal all) {
+public record KeptWal(
+        Map<WalFileName, Path> files,
+        Set<WalFileName> ready,
+        StandbySettings needed,
+        Map<Long, String> tablespaces,
+        UnarchivedWal all) {
     static final FilePath STATUS = FilePath.of("pg_wal/archive_status");
     private static final FilePath LIST = FilePath.of(ProvidedWal.FILE);
 

@@ -57,6 +57,7 @@ public final class OldWalCheck {
     private final UnarchivedWal wal;
     private final List<WalSegmentName> replayed;
     private final LastTransaction.Latest transactions = new LastTransaction.Latest();
+    private final Map<Long, String> tablespaces = new LinkedHashMap<>();
     private StandbySettings needed = StandbySettings.NONE;
     /** Where the first record that was read says that the one before it begins. */
     private @Nullable Lsn linkBack;
@@ -180,6 +181,9 @@ public final class OldWalCheck {
                     "the WAL of the old cluster creates a tablespace at " + lastRecord
                             + ", and a copy would write into its directory",
                     "--same-cluster if the old cluster does not run any more");
+        } else if (data instanceof ObjectData.CreateTablespace created
+                && record.start().lsn().isBefore(draft.until())) {
+            tablespaces.put(created.tablespace(), created.location());
         }
     }
 
@@ -279,7 +283,7 @@ public final class OldWalCheck {
             placed.put(name, file);
             ready.add(name);
         });
-        return new KeptWal(placed, ready, needed, wal);
+        return new KeptWal(placed, ready, needed, tablespaces, wal);
     }
 
     /**

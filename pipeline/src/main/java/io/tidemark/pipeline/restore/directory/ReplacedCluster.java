@@ -6,14 +6,15 @@ import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
-import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,12 +26,12 @@ import java.util.stream.Stream;
  * @param files its files and links that the restored directory has too
  * @param survivors the disks with {@code pg_wal} and tablespaces that have outlived a lost data directory. Their files are set
  *     aside first
- * @param laterTablespaces its tablespaces that are newer than the backup, if the restore writes over it. Their files are set aside,
- *     because recovery creates them again
+ * @param later the tablespaces that are newer than the backup
  */
-public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors, List<Path> laterTablespaces) {
+public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors, LaterTablespaces later) {
     /**
      * @param rings the key rings of pg_tde that the restored server reads in its data directory
+     * @param created the locations of the tablespaces that the replayed WAL of the repository creates, by OID
      * @throws RefusedForSafety if the restore would harm the old cluster, or another one
      */
     public static ReplacedCluster of(
@@ -39,21 +40,12 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
             Places places,
             ManifestSurvey backup,
             KeptWal wal,
-            Set<FilePath> rings)
+            Set<FilePath> rings,
+            Map<Long, String> created)
             throws IOException {
         RestoreRequest request = check.request();
-        List<Path> later = new ArrayList<>();
-        if (start == TargetDirectory.Start.STOPPED_CLUSTER
-                && request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
-            RenamedCluster.linkedFrom(places.root()).forEach((link, directory) -> {
-                if (!link.equals(RestoredPaths.WAL)
-                        && !backup.links().containsKey(link)
-                        && places.outside().stream()
-                                .noneMatch(place -> place.directory().equals(directory))) {
-                    later.add(directory);
-                }
-            });
-        }
+        Map<Long, String> all = new TreeMap<>(created);
+        all.putAll(wal.tablespaces());
         ReplacedCluster replaced = new ReplacedCluster(
                 wal,
                 OldDirectory.survey(request, start, places, backup, wal, rings),
@@ -61,14 +53,14 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                         .filter(place -> check.hasSurvived(places.root(), place))
                         .map(LinkedDirectory::directory)
                         .toList(),
-                later);
+                LaterTablespaces.of(request, start, places, backup, all));
         replaced.requireNoOtherServer(request, places);
         return replaced;
     }
 
     /** The links of a copied data directory lead to the disks of the original, whose server may run. */
     private void requireNoOtherServer(RestoreRequest request, Places places) throws IOException {
-        List<Path> changed = new ArrayList<>(laterTablespaces);
+        List<Path> changed = new ArrayList<>(later.old());
         places.outside().forEach(place -> changed.add(place.directory()));
         if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
             changed.addAll(RenamedCluster.linkedFrom(places.root()).values());
@@ -102,6 +94,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
             remarks.addAll(RenamedCluster.renameOld(places.root(), now, moves));
         }
         remarks.addAll(RenamedCluster.setAside(survivors, now, moves));
+        later.makeMissing();
         return moves;
     }
 
@@ -140,9 +133,12 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                             ? "; with --same-cluster it would be replayed"
                             : ""));
         }
-        Stream.concat(survivors.stream(), laterTablespaces.stream())
+        Stream.concat(survivors.stream(), later.old().stream())
                 .forEach(directory ->
                         notes.add("the old files in '" + directory + "' are moved into a directory old-TIME there"));
+        later.missing()
+                .forEach(directory -> notes.add("the restore makes the directory '" + directory
+                        + "' for a tablespace that is newer than the backup"));
         if (!files.staying().isEmpty()) {
             notes.add("these are not from the backup, and stay as they are: " + names(files.staying()));
         }

@@ -166,7 +166,7 @@ public final class StoppedCluster {
         if (!saved.isEmpty()) {
             SafeDirectory.sync(requireNonNull(saved.get(0).getParent()));
         }
-        return RenamedCluster.setAside(plan.old().laterTablespaces(), clock.instant(), new Moves());
+        return RenamedCluster.setAside(plan.old().later().old(), clock.instant(), new Moves());
     }
 
     /** Removes what the backup does not have. */

@@ -17,12 +17,15 @@ import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +56,7 @@ public final class ReplayedSettings {
     private final WalSegmentSize size;
     private final StoredSegments stored;
     private final AtomicBoolean tde = new AtomicBoolean();
+    private final Map<Long, String> tablespaces = new ConcurrentHashMap<>();
     private final AtomicLong read = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicReference<@Nullable Lsn> damage = new AtomicReference<>();
@@ -153,13 +157,28 @@ public final class ReplayedSettings {
         return tde.get();
     }
 
+    /** Returns the locations of the tablespaces that the segments of {@link #find} create, by OID. */
+    public Map<Long, String> createdTablespaces() {
+        return Map.copyOf(tablespaces);
+    }
+
+    private boolean isReplayed(Lsn record) {
+        return !record.isBefore(draft.backup().redo()) && record.isBefore(end());
+    }
+
     private void note(Facts facts) {
         if (KeyChanges.firstRecord(facts).isPresent()) {
             tde.set(true);
         }
-        LogFactsField.of(facts).stream()
-                .flatMap(found -> found.damage().stream())
-                .filter(lsn -> !lsn.isBefore(draft.backup().redo()) && lsn.isBefore(end()))
+        LogFacts log = LogFactsField.of(facts).orElse(LogFacts.NONE);
+        for (LogFacts.TablespaceChange change : log.tablespaceChanges()) {
+            String location = change.location();
+            if (location != null && isReplayed(change.lsn())) {
+                tablespaces.put(change.tablespace(), location);
+            }
+        }
+        log.damage().stream()
+                .filter(this::isReplayed)
                 .forEach(lsn ->
                         damage.accumulateAndGet(lsn, (one, other) -> one == null || other.isBefore(one) ? other : one));
     }

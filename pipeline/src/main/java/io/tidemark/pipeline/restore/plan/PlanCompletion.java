@@ -36,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -91,6 +92,7 @@ public final class PlanCompletion {
      * @param configuration the text of the configuration files, in which later ones override earlier ones; null if they cannot
      *     be read now
      * @param replayed the settings that the replay of the WAL needs
+     * @param tablespaces the locations of the tablespaces that the replay creates, by OID
      * @param end the last transaction before the target's time, if no later one is in the archive. PostgreSQL sees only by a
      *     later transaction that a time was reached, so recovery gets this position as its target. Null if the target stays as
      *     it is
@@ -101,6 +103,7 @@ public final class PlanCompletion {
             @Nullable List<String> configuration,
             DatabaseChoice databases,
             ReplayedSettings.Found replayed,
+            Map<Long, String> tablespaces,
             LastTransaction.@Nullable End end) {
         /** Returns the configuration files, or none if they cannot be read now. */
         List<String> knownConfiguration() {
@@ -167,6 +170,7 @@ public final class PlanCompletion {
                                         read.getT1().orElse(null),
                                         read.getT2(),
                                         replayed,
+                                        settings.createdTablespaces(),
                                         read.getT3().orElse(null)))))
                 .delayUntil(contents -> requireUndamaged(draft, contents.replayed()));
     }
@@ -222,7 +226,7 @@ public final class PlanCompletion {
 
         check.requireNotProduction(root, contents.databases().leftOut().values());
         ReplacedCluster old = ReplacedCluster.of(
-                check, start, places, survey, wal, contents.tde().rings());
+                check, start, places, survey, wal, contents.tde().rings(), contents.tablespaces());
         requireSpace(root, survey, contents.databases(), start);
 
         ServerPlan server = new ServerPlan(request, draft, contents);

@@ -88,8 +88,7 @@ final class PlanNotes {
             case SAME_CLUSTER ->
                 List.of(
                         "the restored cluster archives as the origin did: make sure that the origin does not run any more",
-                        "tablespaces that were created after the backup come back to where they were: recovery stops where the"
-                                + " origin's files still lie there, or where the directory is missing; put that right and start the server again");
+                        "tablespaces that were created after the backup come back to where they were");
         };
     }
 
