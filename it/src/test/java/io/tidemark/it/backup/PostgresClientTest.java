@@ -74,7 +74,7 @@ final class PostgresClientTest {
         Files.createFile(server.dataDirectory().resolve("standby.signal"));
         server.start();
         try (Connection session = server.connect()) {
-            Cluster.execute(session, "SELECT pg_promote()");
+            Cluster.promote(session);
             Cluster.awaitPromotion(session);
             Cluster.execute(session, "CREATE ROLE tidemark LOGIN REPLICATION PASSWORD 's3cret'");
             Cluster.execute(session, "CREATE ROLE weak LOGIN PASSWORD 's3cret'");

@@ -508,6 +508,12 @@ public final class Cluster implements AutoCloseable {
                 segment + " is archived");
     }
 
+    /** Promotes a standby. A query that waits for the promotion would hold a snapshot, and replay could cancel it. */
+    public static void promote(Connection session) throws SQLException {
+        execute(session, "SELECT pg_promote(wait => false)");
+        awaitPromotion(session);
+    }
+
     public static void awaitPromotion(Connection session) throws SQLException {
         await(session, "SELECT NOT pg_is_in_recovery()", "recovery has ended");
     }

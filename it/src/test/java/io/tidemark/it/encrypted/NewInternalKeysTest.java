@@ -45,7 +45,7 @@ final class NewInternalKeysTest {
             live.insert(100);
             live.server.stop();
             try (Connection session = standby.connect()) {
-                Cluster.execute(session, "SELECT pg_promote()");
+                Cluster.promote(session);
                 Cluster.execute(session, "ALTER SYSTEM RESET primary_conninfo");
                 Cluster.execute(session, "INSERT INTO u VALUES (1)");
             }

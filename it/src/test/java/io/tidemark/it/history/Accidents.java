@@ -56,7 +56,7 @@ final class Accidents {
         production.crash();
         production.touch("standby.signal");
         production.server().start();
-        Cluster.execute(production.session(), "SELECT pg_promote()");
+        Cluster.promote(production.session());
         Writes.rows(history);
     }
 
@@ -76,10 +76,7 @@ final class Accidents {
         Path data = standby.dataDirectory();
         production.linkConfiguration(data);
         Cluster.makeStandby(
-                standby,
-                "primary_conninfo = '" + production.cluster().connection(production.server()) + "'",
-                "max_standby_archive_delay = -1",
-                "max_standby_streaming_delay = -1");
+                standby, "primary_conninfo = '" + production.cluster().connection(production.server()) + "'");
         standby.start();
         try (Connection session = standby.connect()) {
             Writes.rows(history);
@@ -89,7 +86,7 @@ final class Accidents {
             Writes.transaction(history, 5);
             catchUp(history, session);
             production.crash();
-            Cluster.execute(session, "SELECT pg_promote()");
+            Cluster.promote(session);
             Cluster.execute(session, "ALTER SYSTEM RESET primary_conninfo");
         }
         standby.stopAtOnce();

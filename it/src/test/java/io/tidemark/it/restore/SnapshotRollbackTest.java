@@ -135,7 +135,7 @@ final class SnapshotRollbackTest {
         server.configure(Map.of("restore_command", "", "primary_conninfo", ""));
         server.start();
         try (Connection session = server.connect()) {
-            Cluster.text(session, "SELECT pg_promote()");
+            Cluster.promote(session);
             Cluster.awaitPromotion(session);
             after.write(session, 10);
             Cluster.archiveEverything(session);

@@ -156,7 +156,7 @@ final class StandbyTest {
                     session,
                     "SELECT count(*) = 1 FROM pg_stat_progress_basebackup WHERE phase LIKE 'streaming%'",
                     "the backup streams");
-            Cluster.text(session, "SELECT pg_promote()");
+            Cluster.promote(session);
         }
 
         Programs.Outcome outcome = backup.outcome(Duration.ofMinutes(2));

@@ -124,7 +124,7 @@ final class SwitchoverTest {
 
     private void promoteStandby() throws Exception {
         try (Connection session = standby.connect()) {
-            Cluster.text(session, "SELECT pg_promote()");
+            Cluster.promote(session);
             Cluster.awaitPromotion(session);
         }
     }

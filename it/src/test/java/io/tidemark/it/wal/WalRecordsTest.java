@@ -350,7 +350,7 @@ final class WalRecordsTest {
         Files.createFile(server.dataDirectory().resolve("standby.signal"));
         server.start();
         try (Connection session = server.connect()) {
-            Cluster.text(session, "SELECT pg_promote()");
+            Cluster.promote(session);
             Cluster.awaitPromotion(session);
             restorePoint(session, "on the second timeline");
         }

@@ -151,7 +151,11 @@ public final class PostgresServer implements AutoCloseable {
                     "--timeout=" + LIMIT.toSeconds(),
                     "--silent",
                     "--mode=" + mode);
-            mustSucceed(run(command, LIMIT.plusSeconds(10)), "pg_ctl stop");
+            Programs.Outcome outcome = run(command, LIMIT.plusSeconds(10));
+            // A server that was already shutting down may be gone before pg_ctl finds it.
+            if (!outcome.succeeded() && isRunning()) {
+                mustSucceed(outcome, "pg_ctl stop");
+            }
         }
     }
 
