@@ -134,7 +134,7 @@ final class EncryptedWalTest {
                 .isInstanceOfSatisfying(
                         KeysFailed.class,
                         failed -> assertThat(failed.hint().orElseThrow()).contains("--plain-wal"))
-                .hasMessageContaining("began to encrypt its WAL after the backup");
+                .hasMessageContaining(Wal.segment(1, 6).toString());
         assertThat(String.join("\n", bench.plan(sources, TdeBench.PLAIN_WAL).lines(ZoneOffset.UTC)))
                 .contains("UNENCRYPTED");
     }

@@ -185,7 +185,12 @@ public final class ProviderFile {
         for (int at = content.length; at < longer.length; at += RECORD_BYTES) {
             little(longer).putInt(at, id--);
         }
-        return undamaged(longer);
+        return parsed(longer);
+    }
+
+    /** A change must not damage a sound file. */
+    private ProviderFile parsed(byte[] changed) {
+        return faults.isEmpty() ? strict(changed) : undamaged(changed);
     }
 
     /** Returns the offset of a provider's record. */
@@ -214,7 +219,7 @@ public final class ProviderFile {
         if ((little(changed).getInt(0) < 0) != (provider.id() < 0)) {
             throw new IllegalArgumentException("global and local providers in one file");
         }
-        return undamaged(changed);
+        return parsed(changed);
     }
 
     private static byte[] record(Provider provider) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -33,7 +34,7 @@ record ReplayedWalEncryption(KeyPlan.Wal wal, InternalKey.@Nullable Cipher ciphe
         if (asked.wal() == KeyChoice.Wal.PLAIN) {
             return new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ASKED, null);
         }
-        KeyFileVersion version = version(origin);
+        KeyFileVersion version = version(origin, later.replay().encrypted());
         InternalKey.Cipher chosen = asked.cipher();
         if (chosen != null) {
             NewInternalKeys.requireFits(chosen, version);
@@ -44,13 +45,16 @@ record ReplayedWalEncryption(KeyPlan.Wal wal, InternalKey.@Nullable Cipher ciphe
                 KeyPlan.Wal.ENCRYPTED, later.usesAes256() ? strongest : then.orElse(strongest));
     }
 
-    private static KeyFileVersion version(TdeFiles origin) {
+    /** @param encrypted a segment that shows the encryption; null if only the key files show it */
+    private static KeyFileVersion version(TdeFiles origin, @Nullable WalSegmentName encrypted) {
         return origin.walKeys()
                 .flatMap(WalKeyFile::header)
                 .map(PrincipalKeyHeader::version)
                 .orElseThrow(
                         () -> new KeysFailed(
-                                "the origin began to encrypt its WAL after the backup, and neither the backup nor a later capture of"
+                                "the origin began to encrypt its WAL after the backup"
+                                        + (encrypted == null ? "" : ", as " + encrypted + " shows")
+                                        + ", and neither the backup nor a later capture of"
                                         + " pg_tde's files has a server key under which the restored server could",
                                 "choose a later backup, or --plain-wal: WAL that is replayed then lies on the disk unencrypted"));
     }

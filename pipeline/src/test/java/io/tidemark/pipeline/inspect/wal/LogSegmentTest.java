@@ -1,13 +1,16 @@
 package io.tidemark.pipeline.inspect.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -76,6 +79,19 @@ final class LogSegmentTest {
                         found -> assertThat(found).hasToString(FIRST + " of system " + SYSTEM + " in " + repository));
         assertThat(LogSegment.in(repository, OLDER, FIRST).blockOptional())
                 .hasValueSatisfying(found -> assertThat(found.toString()).contains(OLDER.toString()));
+    }
+
+    @Test
+    void encryptedSegmentWithoutItsKey_isFound_andItsReadingFailsWithAHint() {
+        put(ObjectNames.asFound(SYSTEM, FIRST, new Node("db1"), "0123456789abcdef"), new byte[1 << 20]);
+
+        LogSegment found =
+                LogSegment.in(repository, null, FIRST).blockOptional().orElseThrow();
+
+        assertThatThrownBy(() -> read(found, new ArrayList<>()))
+                .isInstanceOfSatisfying(
+                        KeysFailed.class,
+                        closed -> assertThat(closed.hint().orElseThrow()).contains("tidemark wal convert"));
     }
 
     @Test
