@@ -29,9 +29,9 @@ final class LocalHistories {
         return new LocalHistories(file.resolveSibling("."));
     }
 
-    /** Returns the history of a timeline. If the file is missing, nothing is known of the timeline's ancestors. */
+    /** Returns the history of a timeline. If the file is missing, any earlier timeline may be its ancestor. */
     TimelineHistory of(TimelineId timeline) {
-        return timeline.number() > 1 && Files.exists(path(timeline)) ? read(timeline) : TimelineHistory.none(timeline);
+        return timeline.number() > 1 && Files.exists(path(timeline)) ? read(timeline) : TimelineHistory.assumed(timeline);
     }
 
     /** @throws IntegrityFailed if the file is missing, or is no history */

@@ -83,15 +83,14 @@ final class WalPreparation {
         WalFileName name = file.name();
         LocalHistories histories = LocalHistories.beside(file.path());
         Optional<WalSegmentName> segment = name.segment();
+        TimelineHistory known = histories.sound(name.timeline()).orElseGet(() -> TimelineHistory.none(name.timeline()));
+        LeftTimeline left = LeftTimeline.of(origin, histories, known, files);
         if (segment.isPresent()) {
-            TimelineHistory own = histories.of(name.timeline());
-            OfferedSegment offered =
-                    new OfferedSegment(file, keys, own, LeftTimeline.of(origin, histories, own, files));
-            return segment(offered, segment.get(), extent(name));
+            return segment(
+                    new OfferedSegment(file, keys, histories.of(name.timeline()), left), segment.get(), extent(name));
         }
-        TimelineHistory own = histories.sound(name.timeline()).orElseGet(() -> TimelineHistory.none(name.timeline()));
         SealedBody body = name instanceof WalFileName.BackupHistory label ? backupHistory(file, label) : history(file);
-        return new PreparedFile(name, null, file::bytes, body, LeftTimeline.of(origin, histories, own, files), null);
+        return new PreparedFile(name, null, file::bytes, body, left, null);
     }
 
     /** Refuses a segment of the wrong size, before any repository or key server is asked. */

@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.archive.ArchiveBench.SYSTEM;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Bytes;
 import io.tidemark.pipeline.wal.MadeSegment;
@@ -83,6 +84,20 @@ final class LeftTimelineTest {
         done(bench.push(SEGMENT));
 
         assertThat(store.names()).anyMatch(name -> name.startsWith(OBJECT + ".partial."));
+    }
+
+    /** After a restore to an earlier time, pg_wal may have a partial segment of a timeline that recovery never asked about. */
+    @Test
+    void firstSegmentOfATimeline_whoseHistoryIsNotInPgWal_isStored() throws IOException {
+        String first = "00000002000000000000000F";
+        byte[] content = MadeSegment.of(first, MIB, SYSTEM, 1)
+                .afterTimeline(1, Lsn.parse("0/F04000"))
+                .unfinishedAfter(65_536);
+        bench.onTimeline(4).offer(first + ".partial", content);
+
+        done(bench.push(first + ".partial"));
+
+        assertThat(read(store.names().get(0))).isEqualTo(content);
     }
 
     /**
