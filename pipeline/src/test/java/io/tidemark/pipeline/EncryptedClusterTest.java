@@ -1,7 +1,6 @@
 package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
@@ -57,7 +56,6 @@ final class EncryptedClusterTest {
 
     @BeforeEach
     void server() throws Exception {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
         data = directory.resolve("data");
         unpack(TdeSet.unpacked(fixture("base.tar.zst")));
         stop();
@@ -201,7 +199,7 @@ final class EncryptedClusterTest {
     }
 
     private static Path fixture(String name) {
-        return TdeSet.fixtures().resolve("cluster").resolve(name);
+        return TdeSet.whole().resolve("cluster").resolve(name);
     }
 
     private void unpack(byte[] tar) throws IOException {

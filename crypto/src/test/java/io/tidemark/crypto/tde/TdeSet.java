@@ -27,19 +27,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * A set of files that a pg_tde server wrote, with their decrypted content. Small sets are always there, in {@code
- * src/test/resources/pg_tde}. Tests with the complete sets run only where these lie beside the project.
- */
+/** A set of files that a pg_tde server wrote, with their decrypted content. {@code src/test/resources/pg_tde} describes them. */
 public record TdeSet(Path root, String keyDirectory) {
-    public static final String ABSENT =
-            "the complete sets of pg_tde's files (../shared/fixtures/pg_tde) are not beside the project";
-
+    /** Returns the four small sets, and then the whole ones. */
     public static List<TdeSet> all() {
         List<TdeSet> sets = new ArrayList<>(under(bundled()));
-        if (fixturesArePresent()) {
-            sets.addAll(under(fixtures()));
-        }
+        sets.addAll(under(whole()));
         return sets;
     }
 
@@ -50,12 +43,9 @@ public record TdeSet(Path root, String keyDirectory) {
                 .orElseThrow();
     }
 
-    public static boolean fixturesArePresent() {
-        return Files.isDirectory(fixtures().resolve("basic"));
-    }
-
-    public static Path fixtures() {
-        return Path.of(System.getProperty("tidemark.root", "."), "..", "shared", "fixtures", "pg_tde");
+    /** The directory of the complete sets. */
+    public static Path whole() {
+        return bundled().resolve("whole");
     }
 
     private static Path bundled() {
@@ -160,6 +150,6 @@ public record TdeSet(Path root, String keyDirectory) {
 
     @Override
     public String toString() {
-        return root.getFileName() + "/" + keyDirectory + (root.startsWith(bundled()) ? " (bundled)" : "");
+        return root.getFileName() + "/" + keyDirectory + (root.startsWith(whole()) ? "" : " (bundled)");
     }
 }

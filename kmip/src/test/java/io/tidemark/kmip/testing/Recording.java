@@ -7,8 +7,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -40,7 +38,7 @@ public record Recording(String peer, String name, String version, String request
         return peer + " " + name + " " + version;
     }
 
-    /** Returns a selection of recordings with every server. It is part of the repository. */
+    /** Returns a selection of recordings with every server. */
     public static List<Recording> sample() {
         try (InputStream in = Recording.class.getResourceAsStream("recordings.jsonl")) {
             return read("sample", in);
@@ -49,16 +47,11 @@ public record Recording(String peer, String name, String version, String request
         }
     }
 
-    /** Returns all recordings, if their directory exists beside the project; otherwise none. */
+    /** Returns all recordings: with Cosmian KMS 5.26.0, PyKMIP 0.11.0 and a server on kmip-go 0.8.0, and of pg_tde 2.2.0 as the client. */
     public static List<Recording> all() {
-        Path folder = Path.of(System.getProperty("tidemark.root", "."), "..", "shared", "fixtures", "kmip");
         List<Recording> recordings = new ArrayList<>();
         for (String peer : PEERS) {
-            Path file = folder.resolve(peer + ".jsonl.zst");
-            if (!Files.exists(file)) {
-                return List.of();
-            }
-            try (InputStream in = new ZstdInputStream(Files.newInputStream(file))) {
+            try (InputStream in = new ZstdInputStream(Recording.class.getResourceAsStream(peer + ".jsonl.zst"))) {
                 recordings.addAll(read(peer, in));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

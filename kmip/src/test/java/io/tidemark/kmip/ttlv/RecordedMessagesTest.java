@@ -2,7 +2,6 @@ package io.tidemark.kmip.ttlv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -32,7 +31,6 @@ final class RecordedMessagesTest {
     @Test
     void everyMessage_thatWasRecorded_becomesTheSameBytesAgain() {
         List<Recording> all = Recording.all();
-        assumeFalse(all.isEmpty(), "the recorded conversations (shared/fixtures/kmip) are not beside the project");
         assertThat(roundTrips(all)).isGreaterThan(2_000);
     }
 

@@ -65,13 +65,11 @@ public record TdeServer(
                 plain);
     }
 
-    /** What real servers have written and archived, if the fixtures are installed beside the project. */
+    /** What real servers have written and archived. */
     public static List<TdeServer> all() {
         List<TdeServer> servers = new ArrayList<>(List.of(basic()));
-        if (TdeSet.fixturesArePresent()) {
-            for (String name : List.of("basic", "aes256", "cluster")) {
-                servers.add(recorded(name, TdeSet.fixtures().resolve(name)));
-            }
+        for (String name : List.of("basic", "aes256", "cluster")) {
+            servers.add(recorded(name, TdeSet.whole().resolve(name)));
         }
         return servers;
     }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
@@ -60,14 +59,13 @@ final class RealClusterTest {
     private static final int CONTROL_STATE = 16;
     private static final int CONTROL_CRC = 288;
 
-    private final Path set = TdeSet.fixtures().resolve("cluster");
+    private final Path set = TdeSet.whole().resolve("cluster");
     private BackupBench bench;
     private Shelf shelf;
     private Path data;
 
     @BeforeEach
     void open(@TempDir Path scratch) throws IOException {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
         bench = new BackupBench(scratch);
         shelf = bench.shelf();
         shelf.system = new SystemIdentifier(7_710_995_304_904_205_752L);

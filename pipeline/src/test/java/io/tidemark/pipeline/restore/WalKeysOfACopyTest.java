@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -79,12 +78,11 @@ final class WalKeysOfACopyTest {
     /** Checks that {@link #asCopied} returns the same file as a real base backup. */
     @Test
     void asCopied_isTheFileOfARealBaseBackup() throws IOException {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
         server = servers().stream()
                 .filter(one -> one.toString().equals("cluster"))
                 .findFirst()
                 .orElseThrow();
-        byte[] tar = TdeSet.unpacked(TdeSet.fixtures().resolve("cluster/base.tar.zst"));
+        byte[] tar = TdeSet.unpacked(TdeSet.whole().resolve("cluster/base.tar.zst"));
 
         try (TarArchiveInputStream in = new TarArchiveInputStream(new ByteArrayInputStream(tar))) {
             TarArchiveEntry entry = in.getNextEntry();

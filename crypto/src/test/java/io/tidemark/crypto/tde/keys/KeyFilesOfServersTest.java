@@ -2,7 +2,6 @@ package io.tidemark.crypto.tde.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.KeyMismatch;
@@ -32,9 +31,7 @@ class KeyFilesOfServersTest {
     }
 
     @Test
-    void fixtures_besideTheProject_areAmongTheSets() {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
-
+    void wholeSets_andTheirSmallParts_areAllTried() {
         assertThat(TdeSet.all()).hasSize(8);
     }
 

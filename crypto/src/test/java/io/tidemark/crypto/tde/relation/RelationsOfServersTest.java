@@ -2,7 +2,6 @@ package io.tidemark.crypto.tde.relation;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.SecretBytes;
@@ -128,8 +127,7 @@ class RelationsOfServersTest {
      */
     @Test
     void cluster_ofTheFixtures_hasAKeyForEachFileWhosePagesAreNotPlain() {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
-        Path root = TdeSet.fixtures().resolve("cluster");
+        Path root = TdeSet.whole().resolve("cluster");
         TdeSet cluster = new TdeSet(root, "pg_tde-at-end");
         Map<String, byte[]> files = tar(TdeSet.unpacked(root.resolve("base.tar.zst")));
         RelationKeyFile keys = RelationKeyFile.read(ByteBuffer.wrap(files.get("pg_tde/5_keys")));

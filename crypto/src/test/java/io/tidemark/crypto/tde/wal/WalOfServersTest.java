@@ -2,7 +2,6 @@ package io.tidemark.crypto.tde.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.crypto.KeyMismatch;
 import io.tidemark.crypto.SecretBytes;
@@ -124,8 +123,7 @@ class WalOfServersTest {
 
     @Test
     void cluster_ofTheFixtures_opensAndCloses() {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
-        Path root = TdeSet.fixtures().resolve("cluster");
+        Path root = TdeSet.whole().resolve("cluster");
         TdeSet cluster = new TdeSet(root, "pg_tde-at-end");
         try (WalRangeTable table = table(cluster)) {
             for (String name : List.of("00000001000000000000000F", "000000010000000000000010")) {

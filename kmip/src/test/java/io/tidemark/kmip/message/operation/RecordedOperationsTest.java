@@ -2,7 +2,6 @@ package io.tidemark.kmip.message.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.netty.buffer.Unpooled;
 import io.tidemark.kmip.message.ProtocolVersion;
@@ -56,7 +55,6 @@ final class RecordedOperationsTest {
     @Test
     void everyExchange_thatWasRecorded_isAskedAndReadByOurRecords() {
         List<Recording> all = Recording.all();
-        assumeFalse(all.isEmpty(), "the recorded conversations (shared/fixtures/kmip) are not beside the project");
 
         all.forEach(this::exchange);
 

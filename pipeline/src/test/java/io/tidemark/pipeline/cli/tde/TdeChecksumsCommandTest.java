@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -186,8 +185,7 @@ final class TdeChecksumsCommandTest {
 
     @Test
     void cluster_ofTheFixtures_isValid() throws IOException {
-        assumeTrue(TdeSet.fixturesArePresent(), TdeSet.ABSENT);
-        Path fixture = TdeSet.fixtures().resolve("cluster");
+        Path fixture = TdeSet.whole().resolve("cluster");
         try (TarArchiveInputStream tar =
                 new TarArchiveInputStream(new ByteArrayInputStream(TdeSet.unpacked(fixture.resolve("base.tar.zst"))))) {
             for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.extras.kmip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.gson.JsonParser;
 import io.tidemark.kmip.testing.Recording;
@@ -35,7 +34,6 @@ final class DecodedMessageTest {
     @Test
     void everyMessageThatWasRecorded_isATreeAndJsonAndItsOwnBytesAgain() {
         List<Recording> all = Recording.all();
-        assumeFalse(all.isEmpty(), "the recorded conversations (shared/fixtures/kmip) are not beside the project");
         assertThat(decodeAll(all)).isGreaterThan(2_000);
     }
 
