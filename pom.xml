@@ -55,6 +55,7 @@
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
     <pgjdbc.version>42.7.14</pgjdbc.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <jna.version>5.18.1</jna.version>
     <xz.version>1.12</xz.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <s3proxy.jackson-annotations.version>2.22</s3proxy.jackson-annotations.version>
@@ -65,6 +66,8 @@
     <postgres19.version>19.0.0</postgres19.version>
 
     <class-data.skip>false</class-data.skip>
+    <unit.skip>false</unit.skip>
+    <unit.forks>2</unit.forks>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -307,6 +310,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>
@@ -574,6 +582,9 @@
         <version>3.6.1</version>
         <configuration>
           <argLine>@{argLine} ${test.argLine} ${jdk.argLine}</argLine>
+          <!-- With several processes, Maven's own one looks for the tests. .mvn/jvm.config keeps BlockHound out of it. -->
+          <forkCount>${unit.forks}</forkCount>
+          <skip>${unit.skip}</skip>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <tidemark.root>${maven.multiModuleProjectDirectory}</tidemark.root>

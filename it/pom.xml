@@ -9,6 +9,10 @@
   </parent>
   <artifactId>it</artifactId>
   <name>Tidemark: scenarios on real servers</name>
+  <properties>
+    <scenarios>tiers/main-job.txt</scenarios>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>
@@ -65,6 +69,11 @@
     <dependency>
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -141,9 +150,7 @@
           <!-- Most scenarios wait for processes and disks. With only two at a time, a third of two cores would be idle. -->
           <forkCount>3</forkCount>
           <trimStackTrace>false</trimStackTrace>
-          <includes>
-            <include>**/*Test.java</include>
-          </includes>
+          <includesFile>${scenarios}</includesFile>
           <systemPropertyVariables>
             <tidemark.versitygw>${tidemark.versitygw}</tidemark.versitygw>
             <tidemark.root>${maven.multiModuleProjectDirectory}</tidemark.root>
@@ -160,4 +167,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mvn -Pfull verify: all scenarios, not only those of the main job -->
+      <id>full</id>
+      <properties>
+        <scenarios>tiers/full.txt</scenarios>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -3,89 +3,147 @@ package io.tidemark.pipeline;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.cli.Commands;
+import io.tidemark.pipeline.cli.archive.HandParser;
+import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import reactor.core.publisher.Mono;
 
 /**
- * A program that runs one command of Tidemark after the other, so that a scenario with many commands starts Java only once. It
- * runs as the servers' user, and connects each command with the product's own {@link Wiring}; that is why it is in this
- * package.
+ * A program that runs one command of Tidemark after the other, so that scenarios need not start Java for each. It runs as the
+ * servers' user, and connects each command with the product's own {@link Wiring}; that is why it is in this package.
  *
- * <p>It listens on the socket that its argument names. A request is the number of words and the words. The answer is the exit
- * code, standard output and standard error.
+ * <p>The script {@code warm/java} starts it and calls it. The script sends its process id, and this program takes the command from
+ * that process. The answer is a line with the exit code and two lengths, then standard output, then standard error.
  */
 public final class CommandHost {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final int IDLE_SECONDS = 600;
 
     private CommandHost() {}
 
-    public static void main(String[] args) throws IOException {
-        try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            // The socket gets its name only when it accepts callers.
-            Path early = Path.of(args[0] + ".new");
-            listener.bind(UnixDomainSocketAddress.of(early));
-            Files.move(early, Path.of(args[0]));
-            while (true) {
-                try (SocketChannel caller = listener.accept()) {
-                    answer(
-                            new DataInputStream(Channels.newInputStream(caller)),
-                            new DataOutputStream(Channels.newOutputStream(caller)));
+    /** @param args the directory in which this process has a file while it is idle */
+    public static void main(String[] args) throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Path idle = Files.createDirectories(Path.of(args[0])).resolve(Integer.toString(listener.getLocalPort()));
+            listener.setSoTimeout(1000);
+            System.out.println(listener.getLocalPort());
+            // Without its file, the process has been taken by a script. That script may have been killed before its
+            // call.
+            for (int waited = 0; waited < 2 * IDLE_SECONDS && Files.exists(idle.getParent()); waited++) {
+                try (Socket caller = listener.accept()) {
+                    answer(caller, idle);
+                    waited = 0;
+                } catch (SocketTimeoutException nobody) {
+                    if (waited == IDLE_SECONDS && Files.deleteIfExists(idle)) {
+                        break;
+                    }
                 }
             }
+        } finally {
+            Runtime.getRuntime().halt(0);
         }
     }
 
-    private static void answer(DataInputStream request, DataOutputStream answer) throws IOException {
-        String[] words = new String[request.readInt()];
-        for (int i = 0; i < words.length; i++) {
-            words[i] = request.readUTF();
-        }
+    private static void answer(Socket caller, Path idle) throws IOException, ReflectiveOperationException {
+        BufferedReader request =
+                new BufferedReader(new InputStreamReader(caller.getInputStream(), StandardCharsets.US_ASCII));
+        CallingProcess process = new CallingProcess(Long.parseLong(request.readLine()));
+        AtomicBoolean done = new AtomicBoolean();
+        Thread command = Thread.currentThread();
+        new Thread(() -> watch(request, command, done), "caller").start();
+        process.takeOverSurroundings();
+
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        answer.writeInt(run(
-                words,
+        PrintStream errorStream = new PrintStream(err, /* autoFlush= */ true, StandardCharsets.UTF_8);
+        // Events are logged there.
+        System.setErr(errorStream);
+        int code = run(
+                process.wordsAfter(Main.class.getName()),
                 new Console(
                         new PrintStream(out, /* autoFlush= */ true, StandardCharsets.UTF_8),
                         Console.Sink.OTHER,
-                        new PrintStream(err, /* autoFlush= */ true, StandardCharsets.UTF_8),
+                        errorStream,
                         Console.Sink.OTHER,
-                        GlobalOptions.Verbosity.NORMAL)));
-        for (ByteArrayOutputStream text : new ByteArrayOutputStream[] {out, err}) {
-            answer.writeInt(text.size());
-            text.writeTo(answer);
+                        GlobalOptions.Verbosity.NORMAL));
+        synchronized (done) {
+            done.set(true);
+            Thread.interrupted();
         }
+        // A process in a data directory would keep its disk from being unmounted.
+        CallingProcess.enter(Path.of("/"));
+        byte[] output = out.toByteArray();
+        byte[] errors = err.toByteArray();
+        Files.createFile(idle);
+        OutputStream answer = caller.getOutputStream();
+        try {
+            answer.write((code + " " + output.length + " " + errors.length + "\n").getBytes(StandardCharsets.US_ASCII));
+            answer.write(output);
+            answer.write(errors);
+        } catch (IOException gone) {
+            // The script of a cancelled command does not read all of the answer.
+        }
+    }
+
+    /** Cancels the command if its script asks for that. If the script was killed, the command stops as abruptly as its own process would. */
+    private static void watch(BufferedReader request, Thread command, AtomicBoolean done) {
+        try {
+            while (request.readLine() != null) {
+                synchronized (done) {
+                    if (!done.get()) {
+                        command.interrupt();
+                    }
+                }
+            }
+        } catch (IOException closed) {
+            // Either side has closed the connection.
+        }
+        if (!done.get()) {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private static Invocation parse(Contract contract, String[] words) {
+        return switch (CommandWords.asksForHelp(words) ? Contract.TABLE : contract) {
+            case ARCHIVE_COMMAND -> HandParser.archivePush(words);
+            case RESTORE_COMMAND -> HandParser.archiveGet(words);
+            case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER -> Commands.parse(words);
+        };
     }
 
     private static int run(String[] words, Console console) {
         Contract contract = Contract.of(words);
         try {
-            Invocation invocation = Commands.parse(words);
-            Wiring wiring = new Wiring(invocation.options(), console, contract);
+            Invocation invocation = parse(contract, words);
+            Wiring wiring = new Wiring(
+                    invocation.options(), console.with(invocation.options().verbosity()), contract);
             try {
                 return contract.number(
                         requireNonNull(Mono.defer(() -> invocation.verb().run(wiring))
                                 .defaultIfEmpty(ExitCode.DONE)
                                 .block(LIMIT)));
             } finally {
+                Thread.interrupted();
                 wiring.settle();
             }
         } catch (RuntimeException failure) {

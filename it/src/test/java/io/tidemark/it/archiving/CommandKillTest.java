@@ -50,7 +50,7 @@ final class CommandKillTest {
     private PostgresServer server;
 
     CommandKillTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withOwnProcesses();
         product = cluster.product().in(cluster.directory().resolve("data"));
     }
 

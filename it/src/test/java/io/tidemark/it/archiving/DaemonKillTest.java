@@ -47,7 +47,7 @@ final class DaemonKillTest {
     private long daemonsKilled;
 
     DaemonKillTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withOwnProcesses();
         server = cluster.serverOn("data");
     }
 

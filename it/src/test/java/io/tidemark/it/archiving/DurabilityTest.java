@@ -46,7 +46,7 @@ final class DurabilityTest {
 
     DurabilityTest(TestEnvironment environment) {
         this.environment = environment;
-        this.cluster = Cluster.of(environment);
+        this.cluster = Cluster.of(environment).withOwnProcesses();
     }
 
     @BeforeAll

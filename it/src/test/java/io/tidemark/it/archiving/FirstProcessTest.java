@@ -36,7 +36,7 @@ final class FirstProcessTest {
 
     FirstProcessTest(TestEnvironment environment) {
         this.environment = environment;
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withOwnProcesses();
     }
 
     @AfterEach

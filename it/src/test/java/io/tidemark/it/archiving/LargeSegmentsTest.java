@@ -34,7 +34,7 @@ final class LargeSegmentsTest {
     @Test
     void largeSegment_isPushedAndFetchedInTheHeapForSmallOnes() throws IOException, SQLException {
         System.out.println("segments of " + MEBIBYTES + " MiB");
-        try (Cluster cluster = Cluster.of(environment)) {
+        try (Cluster cluster = Cluster.of(environment).withOwnProcesses()) {
             cluster.initRepositories();
             PostgresServer server = cluster.newServer(Map.of("archive_command", "false"), "--wal-segsize=" + MEBIBYTES);
             server.start();

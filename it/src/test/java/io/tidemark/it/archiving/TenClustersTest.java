@@ -109,7 +109,9 @@ final class TenClustersTest {
     TenClustersTest(TestEnvironment environment, S3Servers servers) {
         S3Server server = servers.s3proxy().http();
         proxy = new ChaosProxy(server.endpoint());
-        cluster = new Cluster(environment, 17, List.of("far")).inBucket("far", new Behind(server, proxy));
+        cluster = new Cluster(environment, 17, List.of("far"))
+                .withOwnProcesses()
+                .inBucket("far", new Behind(server, proxy));
         product = cluster.productWith("ten.yaml", configuration());
     }
 

@@ -39,7 +39,7 @@ final class BackupMemoryTest {
     @Test
     void backupAndRestore_ofAnyCluster_needNoMoreThan128MiB() throws IOException {
         System.out.println("seed " + SEED + ", " + MEBIBYTES + " MiB and " + RELATIONS + " relations");
-        try (Cluster cluster = Cluster.of(environment)) {
+        try (Cluster cluster = Cluster.of(environment).withOwnProcesses()) {
             cluster.initRepositories();
             PostgresServer server = cluster.newServer(Map.of());
             Path data = server.dataDirectory();

@@ -116,19 +116,18 @@ final class ScheduledBackupTest {
     }
 
     private static Programs.Running startService(Cluster cluster, PostgresServer server, String rate) {
-        return cluster.product()
-                .start(
-                        "daemon",
-                        "--set",
-                        "daemon.metrics=off",
-                        "--set",
-                        YEARLY,
-                        "--set",
-                        "backup.checkpoint=fast",
-                        "--set",
-                        rate,
-                        "--set",
-                        "cluster.prod.connection=" + cluster.connection(server));
+        return cluster.start(
+                "daemon",
+                "--set",
+                "daemon.metrics=off",
+                "--set",
+                YEARLY,
+                "--set",
+                "backup.checkpoint=fast",
+                "--set",
+                rate,
+                "--set",
+                "cluster.prod.connection=" + cluster.connection(server));
     }
 
     private JsonObject schedule() {

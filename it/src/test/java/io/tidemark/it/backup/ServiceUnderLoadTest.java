@@ -64,7 +64,7 @@ final class ServiceUnderLoadTest {
 
     ServiceUnderLoadTest(TestEnvironment environment, S3Servers servers) {
         this.environment = environment;
-        cluster = Cluster.of(environment).inBucket("local", servers.minio());
+        cluster = Cluster.of(environment).withOwnProcesses().inBucket("local", servers.minio());
     }
 
     @AfterEach

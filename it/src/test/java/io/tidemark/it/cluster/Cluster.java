@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -49,8 +50,8 @@ public final class Cluster implements AutoCloseable {
     private final List<String> repositories;
     private final Map<String, String> buckets = new LinkedHashMap<>();
     private final List<PostgresServer> servers = new ArrayList<>();
-    private final Programs programs;
-    private final Product product;
+    private Programs programs;
+    private Product product;
     private String root = "";
     private String keys;
     private @Nullable PgTde tde;
@@ -58,7 +59,7 @@ public final class Cluster implements AutoCloseable {
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
-        this(environment, major, repositories, environment.product(), Map.of());
+        this(environment, major, repositories, environment.product(), environment.warmJava());
     }
 
     private Cluster(
@@ -142,19 +143,40 @@ public final class Cluster implements AutoCloseable {
         return directory.resolve("ring/keyring.per");
     }
 
+    /** Takes the key ring away from Tidemark. The server has its principal keys in memory, and goes on without the file. */
+    public void hideKeyRing() throws IOException {
+        Files.move(keyRing(), keyRing().resolveSibling("away"));
+    }
+
+    public void showKeyRing() throws IOException {
+        Files.move(keyRing().resolveSibling("away"), keyRing(), StandardCopyOption.REPLACE_EXISTING);
+    }
+
     /** Returns a cluster with its own copy of Tidemark, for tests that damage the installation. */
     public static Cluster withOwnInstallation(TestEnvironment environment) {
         return new Cluster(environment, 17, List.of("local"), environment.anotherInstallation(), Map.of());
     }
 
-    /** Returns a cluster of PostgreSQL 17 whose commands start Java with one more option. */
-    public static Cluster withJavaOptions(TestEnvironment environment, List<String> repositories, String option) {
-        return new Cluster(
-                environment,
-                17,
-                repositories,
-                environment.product(),
-                Map.of("TIDEMARK_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + option));
+    /** Returns a cluster of PostgreSQL 17 for which Java sees this many processors. */
+    public static Cluster withProcessors(TestEnvironment environment, List<String> repositories, int processors) {
+        Map<String, String> variables = new LinkedHashMap<>(environment.warmJava());
+        variables.put("TIDEMARK_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors);
+        return new Cluster(environment, 17, repositories, environment.product(), variables);
+    }
+
+    /**
+     * Lets every command start Java, for tests of signals, memory, system calls and the launcher. Call this before the first server
+     * is made.
+     */
+    public Cluster withOwnProcesses() {
+        programs = programs.with(environment.realJava());
+        product = product.with(programs);
+        return this;
+    }
+
+    /** Starts a command in a Java process of its own, which the test may watch or kill. */
+    public Programs.Running start(String verb, String... arguments) {
+        return product.with(programs.with(environment.realJava())).start(verb, arguments);
     }
 
     public Path directory() {
@@ -417,7 +439,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts {@code tidemark backup} on a running server. */
     public Programs.Running startBackup(PostgresServer server, String... arguments) {
-        return product.start("backup", online(server, arguments));
+        return start("backup", online(server, arguments));
     }
 
     private String[] online(PostgresServer server, String... arguments) {
@@ -485,7 +507,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts {@code tidemark restore} into a directory of this name. */
     public Programs.Running startRestore(String data, String... arguments) {
-        return product.start("restore", restoreTo(data, arguments));
+        return start("restore", restoreTo(data, arguments));
     }
 
     private String[] restoreTo(String data, String... arguments) {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -25,6 +26,7 @@ public final class TestEnvironment {
 
     private final ScratchDirectory scratch = ScratchDirectory.create("tidemark-it-");
     private final SharedInstallation shared = SharedInstallation.join();
+    private final Path warmJava = WarmJava.installIn(scratch);
     private final Programs programs;
     private final Product product;
     private int clusters;
@@ -46,6 +48,18 @@ public final class TestEnvironment {
                 scratch.root().resolve("tidemark.yaml"));
         SharedInstallation.makeClassData(installed);
         return installed;
+    }
+
+    /** Returns the variable with which the launcher of {@link #product} runs commands in a {@link WarmJava}. */
+    Map<String, String> warmJava() {
+        return Map.of("TIDEMARK_JAVA", warmJava.toString());
+    }
+
+    /** Returns the variable with which the launcher starts Java for each command. */
+    Map<String, String> realJava() {
+        return Map.of(
+                "TIDEMARK_JAVA",
+                Path.of(System.getProperty("java.home"), "bin/java").toString());
     }
 
     public ScratchDirectory scratch() {

@@ -10,9 +10,7 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -100,15 +98,6 @@ final class LiveCluster implements AutoCloseable {
         sql("ALTER SYSTEM SET archive_command = 'false'");
         server.stop();
         server.start();
-    }
-
-    /** The server has its principal keys in memory, and goes on without them. */
-    void takeKeysAway() throws IOException {
-        Files.move(cluster.keyRing(), cluster.keyRing().resolveSibling("away"));
-    }
-
-    void bringKeysBack() throws IOException {
-        Files.move(cluster.keyRing().resolveSibling("away"), cluster.keyRing(), StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Restores over production, which is stopped. */

@@ -106,9 +106,9 @@ final class NewInternalKeysTest {
             try (Connection session = live.server.connect("other")) {
                 Cluster.execute(session, "CREATE EXTENSION pg_tde");
                 Cluster.execute(session, "CREATE TABLE o USING tde_heap AS SELECT generate_series(1, 1000) AS id");
-                live.takeKeysAway();
+                live.cluster.hideKeyRing();
                 live.cluster.backup(live.server, "--set", "backup.archive-timeout=20s");
-                live.bringKeysBack();
+                live.cluster.showKeyRing();
                 Cluster.execute(session, "UPDATE o SET id = -id");
             }
             live.archive();

@@ -60,7 +60,7 @@ final class NoPlaintextTest {
 
     NoPlaintextTest(TestEnvironment environment) {
         this.environment = environment;
-        this.cluster = Cluster.of(environment);
+        this.cluster = Cluster.of(environment).withOwnProcesses();
     }
 
     @BeforeAll

@@ -80,10 +80,10 @@ final class PgTdeRecoveryTest {
             live.insert(500);
             live.server.stopAtOnce();
 
-            live.takeKeysAway();
+            live.cluster.hideKeyRing();
             Programs.Outcome withoutKey = live.replace(how, "--principal-key", LiveCluster.OTHER_KEY);
             assertThat(withoutKey.exit()).as(withoutKey.said()).isEqualTo(8);
-            live.bringKeysBack();
+            live.cluster.showKeyRing();
             assertDone(live.replace(how));
             LiveCluster.requireNoPlaintext(live.cluster.directory());
             live.requireRestored(live.server, 5600);
@@ -121,7 +121,7 @@ final class PgTdeRecoveryTest {
             live.sql("DROP TABLE t");
             live.createTable();
             live.archive();
-            live.takeKeysAway();
+            live.cluster.hideKeyRing();
             live.insert(5000);
             live.sql("DROP TABLE t");
             live.archive();
@@ -141,7 +141,7 @@ final class PgTdeRecoveryTest {
             // The repository has the key of this WAL from the time before the outage.
             assertDone(away);
             live.cluster.backup(live.server, "--set", "backup.archive-timeout=20s");
-            live.bringKeysBack();
+            live.cluster.showKeyRing();
 
             live.requireRestored(live.cluster.restore("copy", "--before", "drop table t", "--yes"), 5000);
         }

@@ -151,14 +151,14 @@ final class Accidents {
 
     /** pg_tde's key ring is away for Tidemark alone, so that WAL is archived and a backup is taken still encrypted. */
     static void withoutPrincipalKey(History history) throws IOException, SQLException {
-        history.production().hideKeyRing();
+        history.production().cluster().hideKeyRing();
         Writes.table(history);
         Writes.rows(history);
         history.archiveEverything();
         if (history.random().nextBoolean()) {
             Backups.online(history);
         }
-        history.production().showKeyRing();
+        history.production().cluster().showKeyRing();
         if (history.random().nextInt(3) == 0) {
             history.tidemark(List.of("wal", "convert"));
         }

@@ -50,7 +50,9 @@ final class Backups {
     }
 
     static void expire(History history) throws IOException {
-        history.should(History.words(History.RETENTION, "expire"));
+        // Two backups stay, and all others are removed as early as Tidemark allows.
+        history.should(List.of(
+                "expire", "--set", "cluster.prod.retention.keep-last=2", "--set", "cluster.prod.retention.grace=0s"));
         if (history.isHealthy()) {
             requireHolds(history);
         }

@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -162,10 +161,5 @@ final class FixedHistoriesTest {
             assertThat(process.waitFor()).isEqualTo(8);
             Writes.rows(history);
         });
-    }
-
-    @AfterAll
-    void end() {
-        histories.close();
     }
 }

@@ -2,21 +2,16 @@ package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 
 /** Runs histories one after the other, and prints all that is known about one that fails. */
-final class Histories implements AutoCloseable {
+final class Histories {
     private final TestEnvironment environment;
     private final S3Servers buckets;
-    /** By the number of processors that they see. */
-    private final Map<Integer, HostedCommands> hosts = new HashMap<>();
 
     Histories(TestEnvironment environment, S3Servers buckets) {
         this.environment = environment;
@@ -32,7 +27,7 @@ final class Histories implements AutoCloseable {
     void run(long seed, Layout layout, Step.Action steps) throws Exception {
         List<String> log = Collections.synchronizedList(new ArrayList<>());
         try (Production production = new Production(environment, buckets, layout)) {
-            History history = new History(random(-seed), production, host(layout.processors()), log);
+            History history = new History(random(-seed), production, log);
             try {
                 history.begin();
                 steps.run(history);
@@ -52,17 +47,5 @@ final class Histories implements AutoCloseable {
         System.out.printf(
                 "seed %d passed with %d restores: %s%n",
                 seed, log.stream().filter(line -> line.contains("expected: ")).count(), layout);
-    }
-
-    private HostedCommands host(int processors) throws IOException {
-        if (!hosts.containsKey(processors)) {
-            hosts.put(processors, new HostedCommands(environment, processors));
-        }
-        return hosts.get(processors);
-    }
-
-    @Override
-    public void close() {
-        hosts.values().forEach(HostedCommands::close);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.history.CommitLedger.Commit;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.sql.Connection;
@@ -18,13 +19,8 @@ import java.util.Random;
 
 /** One history while it runs: it draws steps, and holds what they share. */
 final class History {
-    /** Two backups stay, and all others are removed as early as Tidemark allows. */
-    static final List<String> RETENTION =
-            List.of("--set", "cluster.prod.retention.keep-last=2", "--set", "cluster.prod.retention.grace=0s");
-
     private final Random random;
     private final Production production;
-    private final HostedCommands commands;
     private final List<String> log;
     private final CommitLedger ledger = new CommitLedger();
     private final Map<String, Commit> backups = new LinkedHashMap<>();
@@ -32,10 +28,9 @@ final class History {
     private String lastPlan = "";
 
     /** @param log gets a line for each step, commit and command */
-    History(Random random, Production production, HostedCommands commands, List<String> log) {
+    History(Random random, Production production, List<String> log) {
         this.random = random;
         this.production = production;
-        this.commands = commands;
         this.log = log;
     }
 
@@ -162,10 +157,9 @@ final class History {
 
     /** Runs a command of Tidemark. It may fail, but never with a bug or with a complaint about its options. */
     Programs.Outcome tidemark(List<String> words) throws IOException {
-        List<String> all = new ArrayList<>(words);
-        all.addAll(List.of(
-                "--config", production.cluster().product().configuration().toString()));
-        Programs.Outcome outcome = commands.run(all);
+        Product product = production.cluster().product();
+        Programs.Outcome outcome =
+                product.run(words.get(0), words.subList(1, words.size()).toArray(String[]::new));
         if (!words.contains("--json")) {
             note("tidemark " + String.join(" ", words) + " -> " + outcome.exit()
                     + (outcome.succeeded()

@@ -5,7 +5,6 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
 import java.util.Arrays;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,10 +37,5 @@ final class HistoryTest {
     @MethodSource("seeds")
     void everyRestore_hasExactlyTheRowsOfItsTarget(long seed) throws Exception {
         histories.run(seed, Layout.drawn(Histories.random(seed)), history -> history.drawSteps(STEPS));
-    }
-
-    @AfterAll
-    void end() {
-        histories.close();
     }
 }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,8 +53,7 @@ final class Production implements AutoCloseable {
         this.environment = environment;
         this.layout = layout;
         kms = layout.keyServer() ? PyKmip.startedIn(environment.scratch().readable(environment.nextName())) : null;
-        cluster = Cluster.withJavaOptions(
-                environment, layout.repositories(), "-XX:ActiveProcessorCount=" + layout.processors());
+        cluster = Cluster.withProcessors(environment, layout.repositories(), layout.processors());
         if (layout.encrypted()) {
             cluster.withPgTde().withOtherPrincipalKey();
         }
@@ -132,7 +130,7 @@ final class Production implements AutoCloseable {
     void startDaemon() throws IOException {
         Path socket = cluster.directory().resolve("state/daemon.socket");
         Files.deleteIfExists(socket);
-        Programs.Running daemon = cluster.product().start("daemon");
+        Programs.Running daemon = cluster.start("daemon");
         Cluster.await(server, () -> Files.exists(socket) || !daemon.process().isAlive(), "the daemon listens");
         if (!daemon.process().isAlive()) {
             throw new AssertionError(
@@ -251,15 +249,6 @@ final class Production implements AutoCloseable {
 
     private static void permit(Path path, String permissions) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
-    }
-
-    /** The server has its principal keys in memory, and goes on without the file. */
-    void hideKeyRing() throws IOException {
-        Files.move(cluster.keyRing(), cluster.keyRing().resolveSibling("away"));
-    }
-
-    void showKeyRing() throws IOException {
-        Files.move(cluster.keyRing().resolveSibling("away"), cluster.keyRing(), StandardCopyOption.REPLACE_EXISTING);
     }
 
     private Path brokenArchiving() {

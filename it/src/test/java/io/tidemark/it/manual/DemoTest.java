@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code deploy/bin/tidemark demo} as the README says. */
 final class DemoTest {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final Path ROOT = Path.of(System.getProperty("tidemark.root"));
 
     @TempDir

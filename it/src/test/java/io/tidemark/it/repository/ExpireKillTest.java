@@ -63,7 +63,7 @@ final class ExpireKillTest {
 
         for (int i = 0; i < KILLS; i++) {
             backup(server);
-            Programs.Running expire = cluster.product().start("expire", POLICY);
+            Programs.Running expire = cluster.start("expire", POLICY);
             if (!expire.endsWithin(
                     Duration.ofMillis(random.nextLong(1, plan.took().toMillis() * 3 / 2)))) {
                 expire.killNow();

@@ -122,7 +122,7 @@ final class OptionalRepositoryTest {
         Duration whole = cluster.run("copy", "--to", "far", "--dry-run").took();
         loseAllOfFar();
         for (int i = 0; i < KILLS; i++) {
-            Programs.Running copying = cluster.product().start("copy", "--to", "far");
+            Programs.Running copying = cluster.start("copy", "--to", "far");
             if (!copying.endsWithin(Duration.ofMillis(random.nextLong(1, whole.toMillis() * 3 / 2)))) {
                 copying.killNow();
             }

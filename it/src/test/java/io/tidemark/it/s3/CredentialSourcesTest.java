@@ -39,7 +39,7 @@ final class CredentialSourcesTest {
 
     CredentialSourcesTest(TestEnvironment environment) throws IOException {
         this.environment = environment;
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withOwnProcesses();
         server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
         server.createContext("/", this::answer);
         server.start();

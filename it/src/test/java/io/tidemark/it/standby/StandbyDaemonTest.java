@@ -128,7 +128,7 @@ final class StandbyDaemonTest {
 
     /** Starts a daemon, as systemd would. Until it listens, the commands do their work themselves. */
     private void startDaemon() {
-        cluster.product().start("daemon", "--set", "daemon.metrics=off");
+        cluster.start("daemon", "--set", "daemon.metrics=off");
     }
 
     private JsonObject status() {

@@ -31,7 +31,9 @@ final class LocalHistories {
 
     /** Returns the history of a timeline. If the file is missing, any earlier timeline may be its ancestor. */
     TimelineHistory of(TimelineId timeline) {
-        return timeline.number() > 1 && Files.exists(path(timeline)) ? read(timeline) : TimelineHistory.assumed(timeline);
+        return timeline.number() > 1 && Files.exists(path(timeline))
+                ? read(timeline)
+                : TimelineHistory.assumed(timeline);
     }
 
     /** @throws IntegrityFailed if the file is missing, or is no history */
