@@ -11,6 +11,7 @@ import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +116,50 @@ final class FixedHistoriesTest {
 
             ScratchDirectory.delete(tablespace);
             new Restores(history).replace(delta(history), Target.head(history, 1));
+        });
+    }
+
+    /** The backup of a stopped cluster has the link {@code pg_wal}, so the restore finds the disk without being told. */
+    @Test
+    void walDiskThatHasSurvived_isNotSetAsideUnread() throws Exception {
+        histories.run(7, layout(Layout.Wal.LINKED), history -> {
+            Production production = history.production();
+            Backups.stopped(history);
+            Writes.rows(history);
+            production.crash();
+            Path data = production.data();
+            Path lost = Files.move(data, data.resolveSibling("lost"));
+
+            Programs.Outcome refused = history.tidemark(List.of("restore", "--in-place"));
+
+            assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
+            Files.move(lost, data);
+            history.restart();
+            new Restores(history).afterLostDataDisk();
+        });
+    }
+
+    @Test
+    void beforeADrop_isNotSearchedInARepositoryThatMayLagBehind() throws Exception {
+        Layout two = new Layout(Layout.Wal.PLAIN, false, false, List.of("first", "second?"), false, false, 2, false);
+        histories.run(8, two, history -> {
+            Production production = history.production();
+            Path second = production.cluster().repository("second");
+            for (String permissions : List.of("rwx------", "---------")) {
+                Production.permit(second, permissions);
+                Writes.create(history, "t1", "");
+                history.commit("DROP TABLE t1", history.ledger().contents().withoutTable("t1"));
+                history.archiveEverything();
+            }
+            Production.permit(second, "rwx------");
+            production.outage(Production.Outage.STORE);
+            Path copy = production.cluster().directory().resolve("copy");
+
+            Programs.Outcome refused =
+                    history.tidemark(List.of("restore", "--before", "drop table t1", "--yes", "--to", copy.toString()));
+
+            assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
+            assertThat(refused.errors()).contains("may lack the newest statement", "--repository second");
         });
     }
 

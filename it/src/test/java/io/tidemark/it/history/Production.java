@@ -247,7 +247,7 @@ final class Production implements AutoCloseable {
         outage = next;
     }
 
-    private static void permit(Path path, String permissions) throws IOException {
+    static void permit(Path path, String permissions) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
     }
 

@@ -90,7 +90,7 @@ final class Writes {
         }
     }
 
-    private static void create(History history, String table, String where) throws SQLException {
+    static void create(History history, String table, String where) throws SQLException {
         history.commit(
                 "CREATE TABLE " + table + " (id integer PRIMARY KEY, content text NOT NULL)" + where,
                 history.ledger().contents().withTable(table, Map.of()));
