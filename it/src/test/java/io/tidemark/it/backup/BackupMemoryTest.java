@@ -10,6 +10,8 @@ import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.postgres.PageChecksum;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +107,14 @@ final class BackupMemoryTest {
     private static void relations(Path database) throws IOException {
         byte[] page = new byte[8192];
         new Random(SEED).nextBytes(page);
+        // Without a sound header, the page would count as one that pg_tde has encrypted.
+        ByteBuffer.wrap(page)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putShort(10, (short) 0)
+                .putShort(12, (short) 24)
+                .putShort(14, (short) 24)
+                .putShort(16, (short) page.length)
+                .putShort(18, (short) (page.length | 4));
         int checksum = new PageChecksum(page.length).of(page, 0, 0);
         page[8] = (byte) checksum;
         page[9] = (byte) (checksum >> 8);

@@ -123,6 +123,16 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
+    /** Keeps pg_tde out even if all other clusters run it, for tests that lay recorded files of pg_tde into a plain server. */
+    public Cluster withoutPgTde() {
+        tde = null;
+        return this;
+    }
+
+    public boolean isEncrypted() {
+        return tde != null;
+    }
+
     /** Leaves it to the test to load pg_tde and to give it keys. A restore may rename the data directory. */
     public Cluster withKeysSetUpLater() {
         keysLater = true;

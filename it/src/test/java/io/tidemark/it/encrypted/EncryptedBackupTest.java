@@ -41,7 +41,7 @@ final class EncryptedBackupTest {
     private PostgresServer server;
 
     EncryptedBackupTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withoutPgTde();
         server = cluster.serverOn("data");
     }
 

@@ -110,7 +110,7 @@ final class Accidents {
             History.awaitArchiver(session);
             timeline = CommitLedger.timeline(session);
         }
-        production.cluster().destroy(trial);
+        production.destroy(trial);
         Writes.rows(history);
         history.archiveEverything();
         new Restores(history).copy(Target.latest(history));

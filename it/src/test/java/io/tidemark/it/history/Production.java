@@ -216,9 +216,19 @@ final class Production implements AutoCloseable {
 
     /** Returns the data directory, and the directories that its {@code pg_wal} and its tablespaces link to. */
     List<Path> directories() throws IOException {
-        List<Path> all = new ArrayList<>(List.of(data()));
-        try (Stream<Path> tablespaces = Files.list(data().resolve("pg_tblspc"))) {
-            for (Path link : Stream.concat(Stream.of(data().resolve("pg_wal")), tablespaces)
+        return directories(data());
+    }
+
+    /** Stops a copy, and removes it with its tablespaces. One of them may be where production had one before a failover. */
+    void destroy(PostgresServer copy) throws IOException {
+        copy.stopAtOnce();
+        directories(copy.dataDirectory()).forEach(ScratchDirectory::delete);
+    }
+
+    private static List<Path> directories(Path data) throws IOException {
+        List<Path> all = new ArrayList<>(List.of(data));
+        try (Stream<Path> tablespaces = Files.list(data.resolve("pg_tblspc"))) {
+            for (Path link : Stream.concat(Stream.of(data.resolve("pg_wal")), tablespaces)
                     .filter(link -> Files.isSymbolicLink(link) && Files.exists(link))
                     .toList()) {
                 all.add(link.toRealPath());

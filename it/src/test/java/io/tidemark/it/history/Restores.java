@@ -72,7 +72,7 @@ final class Restores {
         if (restored(words, target, List.of(directory), this::elsewhere)) {
             PostgresServer server = production.cluster().serverOn(name);
             verified(server, target, usable);
-            production.cluster().destroy(server);
+            production.destroy(server);
         }
     }
 

@@ -56,6 +56,10 @@ final class DeltaRestoreTest {
                         .resolve(Cluster.text(session, "SELECT pg_relation_filepath('pg_attribute')"));
             }
             server.stopAtOnce();
+            if (cluster.isEncrypted()) {
+                // The restored pg_wal gets another key, so the old WAL is kept beside the data directory.
+                cluster.newDirectory("data.wal");
+            }
             byte[] pages = Files.readAllBytes(damaged);
             pages[8192 + 4000]++;
             Files.write(damaged, pages);
