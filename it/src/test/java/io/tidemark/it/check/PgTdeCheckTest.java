@@ -56,7 +56,7 @@ final class PgTdeCheckTest {
     private PostgresServer server;
 
     PgTdeCheckTest(TestEnvironment environment) {
-        cluster = Cluster.of(environment);
+        cluster = Cluster.of(environment).withoutPgTde();
         server = cluster.serverOn("data");
     }
 

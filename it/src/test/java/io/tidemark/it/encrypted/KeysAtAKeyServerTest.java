@@ -25,6 +25,8 @@ final class KeysAtAKeyServerTest {
             PgTde.addProvider(session, "kms", cluster, kms);
             live.rotate("second", "kms");
             cluster.backup(live.server);
+            // On a slow machine, the default of five minutes would end during the test.
+            cluster.withKeys(cluster.keys() + "  cache: { lifetime: 1h }\n");
             // A new daemon has no key in its memory.
             cluster.killDaemons();
             Path socket = cluster.directory().resolve("state/daemon.socket");

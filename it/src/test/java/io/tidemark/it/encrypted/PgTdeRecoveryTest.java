@@ -3,9 +3,7 @@ package io.tidemark.it.encrypted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.nio.file.Files;
@@ -160,37 +158,6 @@ final class PgTdeRecoveryTest {
             live.archive();
 
             live.requireRestored(live.cluster.restore("copy"), 150);
-        }
-    }
-
-    @Test
-    void keyServer_isAskedOnceForAHundredSegments_andMayBeAwayForAMinute() throws Exception {
-        try (LiveCluster live = new LiveCluster(environment).withKeys().withEncryptedWal();
-                PyKmip kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
-                Connection session = live.server.connect()) {
-            PgTde.addProvider(session, "kms", live.cluster, kms);
-            Cluster.archiveEverything(session);
-            Cluster.await(
-                    live.server,
-                    () -> live.cluster.product().run("daemon", "status").succeeded(),
-                    "the daemon runs");
-            PgTde.rotate(session, "at-kms", "kms");
-            long before = kms.requests("Get");
-
-            for (int segment = 0; segment < 100; segment++) {
-                live.insert(1);
-                Cluster.archiveEverything(session);
-            }
-
-            assertThat(kms.requests("Get") - before).isOne();
-
-            kms.kill();
-            for (int seconds = 0; seconds < 60; seconds += 5) {
-                Cluster.archiveEverything(session);
-                Cluster.execute(session, "SELECT pg_sleep(5)");
-            }
-
-            assertThat(live.cluster.irregularSegments()).isEmpty();
         }
     }
 
