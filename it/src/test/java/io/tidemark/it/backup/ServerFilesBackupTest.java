@@ -73,7 +73,8 @@ final class ServerFilesBackupTest {
             }
             PostgresServer restored = cluster.restore(
                     "restored", "--latest", "--tablespace-map", tablespace + "=" + cluster.newDirectory("other disk"));
-            assertThat(differing(restored.dataDirectory())).isEmpty();
+            // A restore writes pg_tde's key files anew.
+            assertThat(differing(restored.dataDirectory())).allMatch(file -> file.matches("pg_tde/.*_keys"));
             restored.start();
             try (Connection session = restored.connect()) {
                 Cluster.awaitPromotion(session);

@@ -56,17 +56,18 @@ public record DirectoryCheck(
             }
         } catch (RefusedForSafety e) {
             throw new RefusedForSafety(
-                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(), hint(place), e);
+                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(), hint(root, place), e);
         }
     }
 
-    private String hint(LinkedDirectory place) {
+    private String hint(Path root, LinkedDirectory place) {
         if (place.isWal()) {
             return "say where it shall go: --tablespace-map pg_wal=DIR. If these files are the cluster's own WAL, --in-place keeps them"
                     + " there and replays their last commits";
         }
         return "say where it shall go: --tablespace-map " + place.origin() + "=DIR"
                 + (request.onto() == RestoreRequest.Onto.NOTHING
+                                || (RenamedCluster.isClusterIn(root) && !isUsedByOld(root, place))
                         ? ""
                         : "; DIR may be this directory if its files are the old cluster's");
     }
