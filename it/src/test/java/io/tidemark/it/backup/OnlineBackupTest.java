@@ -271,9 +271,18 @@ final class OnlineBackupTest {
 
     /** Returns the directories of all backups, including those that failed. */
     private List<Path> backups() throws IOException {
-        try (Stream<Path> all = Files.walk(cluster.repository("local"))) {
-            return all.filter(path -> path.getFileName().toString().matches("[0-9]{8}T[0-9]{6}Z-[0-9a-f]{6}"))
-                    .toList();
+        Path system;
+        // A walk of the whole repository would meet temporary files that vanish, and copies of pg_tde's key files.
+        try (Stream<Path> all = Files.list(cluster.repository("local").resolve("prod"))) {
+            system = all.filter(path -> path.getFileName().toString().matches("[0-9]+"))
+                    .findFirst()
+                    .orElse(null);
+        }
+        if (system == null || !Files.isDirectory(system.resolve("backup"))) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(system.resolve("backup"))) {
+            return all.toList();
         }
     }
 
