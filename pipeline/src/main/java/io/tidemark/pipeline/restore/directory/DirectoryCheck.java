@@ -56,7 +56,9 @@ public record DirectoryCheck(
             }
         } catch (RefusedForSafety e) {
             throw new RefusedForSafety(
-                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(), hint(root, place), e);
+                    "'" + place.link() + "' goes to '" + place.directory() + "': " + e.getMessage(),
+                    hint(root, place),
+                    e);
         }
     }
 
