@@ -65,7 +65,8 @@ final class WalRecordsTest {
     @ParameterizedTest(name = "PostgreSQL {0}")
     @MethodSource("versions")
     void records_showWhatTheServerDid(int major) throws IOException, SQLException {
-        try (Cluster cluster = new Cluster(environment, major, List.of("local"))) {
+        // The test reads pg_wal itself, and compares that with pg_waldump. Neither can read encrypted WAL.
+        try (Cluster cluster = new Cluster(environment, major, List.of("local")).withoutPgTde()) {
             PostgresServer server = cluster.newServer(settings(), "--wal-segsize=1");
             server.start();
             Lsn start = write(server);
