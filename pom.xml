@@ -552,7 +552,6 @@
               </signaturesFiles>
               <excludes>
                 <exclude>**/pipeline/Wiring*.class</exclude>
-                <exclude>**/pipeline/control/Await*.class</exclude>
                 <exclude>**/pipeline/engine/Engine*.class</exclude>
                 <exclude>**/pipeline/engine/FileThreads*.class</exclude>
                 <exclude>**/pipeline/Main*.class</exclude>

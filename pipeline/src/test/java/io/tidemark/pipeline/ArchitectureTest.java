@@ -58,7 +58,6 @@ final class ArchitectureTest {
         {"tde"},
         {"catalog", "keys", "stage"},
         {"postgres", "wal", "config", "event"},
-        {"control"},
         {"failure", "host"},
     };
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.control.Await;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +17,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Scheduler.Worker;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -69,7 +67,11 @@ public final class FileThreads implements Scheduler {
 
     private static ThreadFactory daemons(String name) {
         AtomicInteger count = new AtomicInteger();
-        return task -> new Await.PoolThread(task, name + "-" + count.incrementAndGet());
+        return task -> {
+            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 
     private void execute(Runnable task) {
