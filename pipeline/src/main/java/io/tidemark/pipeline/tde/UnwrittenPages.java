@@ -65,7 +65,8 @@ public final class UnwrittenPages implements AutoCloseable {
     public boolean isUnwritten(WalSegmentName segment, long offset, ByteBuffer found) {
         long own = segment.start(size).value() + offset;
         load(found);
-        if (isZero() || isOtherPageThan(own)) {
+        // A recycled file has a page of the same offset here, and a promotion copies one of a lower offset.
+        if (isZero() || (isOtherPageThan(own) && tried.getLong(ADDRESS) % size.bytes() <= offset)) {
             return true;
         }
         if (ranges.ranges().isEmpty() || inVain >= MOST_IN_VAIN) {

@@ -57,6 +57,16 @@ final class UnwrittenPagesTest {
                 .putLong(8, address);
     }
 
+    /** A promotion copies only an earlier page, so no file has a later page of a segment at its beginning. */
+    @Test
+    void firstPageWithADamagedAddress_isNotUnwritten() {
+        try (UnwrittenPages pages = new UnwrittenPages(WalRangeTable.of(List.of()), SIZE)) {
+            ByteBuffer damaged = header(at(0x4000).lsn().value());
+
+            assertThat(pages.isUnwritten(SEGMENT, 0, damaged)).isFalse();
+        }
+    }
+
     private static ByteBuffer encrypted(ByteBuffer page, WalLocation at, WalRangeTable ranges) {
         try (WalCipher cipher = new WalCipher(ranges, SIZE)) {
             cipher.encrypt(at, page);
