@@ -552,6 +552,7 @@
               </signaturesFiles>
               <excludes>
                 <exclude>**/pipeline/Wiring*.class</exclude>
+                <exclude>**/pipeline/control/Await*.class</exclude>
                 <exclude>**/pipeline/engine/Engine*.class</exclude>
                 <exclude>**/pipeline/engine/FileThreads*.class</exclude>
                 <exclude>**/pipeline/Main*.class</exclude>

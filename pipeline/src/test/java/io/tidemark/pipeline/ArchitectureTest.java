@@ -58,6 +58,7 @@ final class ArchitectureTest {
         {"tde"},
         {"catalog", "keys", "stage"},
         {"postgres", "wal", "config", "event"},
+        {"control"},
         {"failure", "host"},
     };
 

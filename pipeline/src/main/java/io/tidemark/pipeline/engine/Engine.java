@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.Limits;
+import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
@@ -20,6 +21,9 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class Engine {
     private static final Duration SETTLE = Duration.ofSeconds(5);
+    /** Time for cancelled operations to clean up while the other threads still work. */
+    private static final Duration CLEAN_UP = Duration.ofSeconds(2);
+
     private static final int LOOPS = 2;
 
     private final Clock clock;
@@ -90,6 +94,7 @@ public final class Engine {
 
     /** Ends the threads. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
     public void settle(ConfiguredSite site) {
+        Await.settle(CLEAN_UP);
         site.closeKeyServers();
         Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), site.closeFlow())
                 .timeout(SETTLE, Schedulers.boundedElastic())

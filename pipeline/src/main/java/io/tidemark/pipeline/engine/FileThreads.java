@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine;
 
+import io.tidemark.pipeline.control.Await;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Scheduler.Worker;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -67,11 +69,7 @@ public final class FileThreads implements Scheduler {
 
     private static ThreadFactory daemons(String name) {
         AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return task -> new Await.PoolThread(task, name + "-" + count.incrementAndGet());
     }
 
     private void execute(Runnable task) {

@@ -1,0 +1,362 @@
+package io.tidemark.pipeline.control;
+
+import io.netty.util.concurrent.FastThreadLocalThread;
+import io.tidemark.pipeline.failure.DeadlinePassed;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The one place where control code waits for reactive code. Import the methods statically:
+ *
+ * <pre>{@code
+ * try (Repository repository = await(site.open(cluster, settings))) {
+ *     List<BackupLabel> labels = awaitList(catalog.labels());
+ *     awaitDone(store.delete(name));
+ * }
+ * }</pre>
+ *
+ * <p><b>Threads.</b> Only a thread that belongs to one operation may wait: that of a command, of a test, or of {@link #sequential}.
+ * Event loops and the threads of pools are refused, because the awaited work may need that very thread. So never call a method that
+ * waits from the lambda of a Reactor operator: wrap the call in {@link #sequential}. Requests that should run side by side stay one
+ * publisher, {@code awaitList(names.flatMap(store::get, 8))}.
+ *
+ * <p><b>Failures</b> are thrown as the publisher has signalled them. Only checked exceptions are wrapped: an {@link IOException} in an
+ * {@link UncheckedIOException}, any other by {@link Exceptions#propagate}. {@link #sequential} unwraps both again.
+ *
+ * <p><b>Cancellation.</b> An interrupt, or the deadline of {@link #within}, cancels the subscription and throws an {@link Error} that
+ * ends the operation. So {@code catch (RuntimeException e)} means the same as {@code onErrorResume}: it sees every failure and no
+ * cancellation. {@code finally} blocks run, but each further wait is cancelled before it subscribes, except {@link #awaitCleanUp}.
+ */
+public final class Await {
+    /** How many items {@link #awaitEach} asks for ahead of its consumer. */
+    private static final int PREFETCH = 32;
+
+    /** The earliest deadline of the calls of {@link #within} that this thread is in, on the scale of {@link System#nanoTime}. */
+    private static final ThreadLocal<@Nullable Long> DEADLINE = new ThreadLocal<>();
+
+    /** The threads of {@link #sequential} that were cancelled, and that may still clean up. */
+    private static final Set<Thread> CANCELLED = ConcurrentHashMap.newKeySet();
+
+    private Await() {}
+
+    /** A thread of a pool that may block on the operating system, but must not wait for other tasks. */
+    public static final class PoolThread extends Thread {
+        public PoolThread(Runnable task, String name) {
+            super(task, name);
+            setDaemon(true);
+        }
+    }
+
+    /** Returns the value. A {@code Mono} that completes without one is a bug: see {@link #awaitOptional} and {@link #awaitDone}. */
+    public static <T> T await(Mono<T> value) {
+        return awaitOptional(value).orElseThrow(() -> new IllegalStateException("a step ended without its result"));
+    }
+
+    /** Returns the value; empty if there is none. */
+    public static <T> Optional<T> awaitOptional(Mono<T> value) {
+        try (Signals<T> signals = new Signals<>(value, Long.MAX_VALUE)) {
+            return Optional.ofNullable(signals.only());
+        }
+    }
+
+    /** Waits until the work is complete, and ignores its items. */
+    public static void awaitDone(Publisher<?> work) {
+        var unused = awaitOptional(Flux.from(work).then());
+    }
+
+    /** Returns all items in a list that the caller may change. For a listing without a bound, use {@link #awaitEach}. */
+    public static <T> List<T> awaitList(Flux<T> items) {
+        return await(items.collect(ArrayList::new, List::add));
+    }
+
+    /**
+     * Passes each item to the consumer, on this thread, so the consumer may wait too. Only a few items are asked for ahead. Those are
+     * dropped if the consumer throws, so this is not for buffers or other items that must be released.
+     */
+    public static <T> void awaitEach(Flux<T> items, Consumer<? super T> consumer) {
+        try (Signals<T> signals = new Signals<>(items, PREFETCH)) {
+            for (T item = signals.next(); item != null; item = signals.next()) {
+                consumer.accept(item);
+                signals.requestOne();
+            }
+        }
+    }
+
+    /**
+     * Waits for work that has to be done even after a cancellation; for {@code finally} blocks. Neither an interrupt nor the deadline
+     * of {@link #within} ends it.
+     *
+     * @throws DeadlinePassed if the work takes longer than its own limit
+     */
+    public static void awaitCleanUp(Duration limit, Publisher<?> work) {
+        boolean interrupted = Thread.interrupted();
+        long end = System.nanoTime() + limit.toNanos();
+        try (Signals<Void> signals = new Signals<>(Flux.from(work).then())) {
+            while (!signals.ended) {
+                long left = end - System.nanoTime();
+                if (left <= 0) {
+                    throw new DeadlinePassed("cleaning up did not end within " + limit.toSeconds() + " s");
+                }
+                LockSupport.parkNanos(left);
+                interrupted |= Thread.interrupted();
+            }
+            signals.throwFailure();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
+     * Runs steps with one deadline for all their waits. Calls may be nested; the earliest deadline counts. The deadline cannot end a
+     * call that hangs in the operating system on this thread, so such calls belong on the threads for files.
+     *
+     * @param late gives the result if the deadline passes, or throws the failure that explains it
+     */
+    public static <T> T within(Duration limit, Supplier<T> steps, Supplier<T> late) {
+        Long outer = DEADLINE.get();
+        long end = System.nanoTime() + limit.toNanos();
+        if (outer != null && outer - end <= 0) {
+            return steps.get();
+        }
+        DEADLINE.set(end);
+        try {
+            return steps.get();
+        } catch (Cancellation cancellation) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw cancellation;
+            }
+        } finally {
+            DEADLINE.set(outer);
+        }
+        return late.get();
+    }
+
+    /**
+     * Returns sequential code as a {@code Mono}, for a reactive caller or to run it beside other work. Each subscription starts a
+     * thread, so this is for whole operations and not for each object of a listing. Cancelling interrupts the thread and returns at
+     * once; {@link #settle} waits for its clean-up. If the steps return null, the {@code Mono} is empty.
+     */
+    public static <T> Mono<T> sequential(Callable<? extends @Nullable T> steps) {
+        return Mono.create(sink -> {
+            Thread thread = new Thread(() -> run(steps, sink), "control");
+            thread.setDaemon(true);
+            thread.start();
+            sink.onCancel(() -> {
+                CANCELLED.removeIf(earlier -> !earlier.isAlive());
+                CANCELLED.add(thread);
+                thread.interrupt();
+            });
+        });
+    }
+
+    private static <T> void run(Callable<? extends @Nullable T> steps, MonoSink<T> sink) {
+        T result;
+        try {
+            result = steps.call();
+        } catch (Throwable failure) {
+            if (!CANCELLED.contains(Thread.currentThread())) {
+                sink.error(
+                        failure instanceof SignalledIoFailure wrapped ? wrapped.signalled : Exceptions.unwrap(failure));
+            }
+            return;
+        }
+        sink.success(result);
+    }
+
+    /** Waits until all cancelled threads of {@link #sequential} have cleaned up, but not longer than the limit. For the end of a process. */
+    public static void settle(Duration limit) {
+        long end = System.nanoTime() + limit.toNanos();
+        try {
+            // A thread that cleans up may cancel others, so the set is read anew each time.
+            while (end - System.nanoTime() > 0) {
+                Optional<Thread> busy =
+                        CANCELLED.stream().filter(Thread::isAlive).findAny();
+                if (busy.isEmpty()) {
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedJoin(busy.get(), end - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends an operation. It is an {@code Error}, so that code which goes on after a failure does not go on after this. */
+    private static final class Cancellation extends Error {
+        Cancellation() {
+            super("the operation was cancelled");
+        }
+    }
+
+    private static final class SignalledIoFailure extends UncheckedIOException {
+        private final IOException signalled;
+
+        SignalledIoFailure(IOException signalled) {
+            super(signalled.getMessage(), signalled);
+            this.signalled = signalled;
+        }
+    }
+
+    /** One subscription, read by the thread that has made it. It takes no lock, since event loops send the signals. */
+    private static final class Signals<T> implements CoreSubscriber<T>, AutoCloseable {
+        private final Thread reader = Thread.currentThread();
+        private final Queue<T> items = new ConcurrentLinkedQueue<>();
+        private final long demand;
+        private volatile @Nullable Subscription subscription;
+        private volatile @Nullable Throwable failure;
+        private volatile boolean ended;
+        private volatile boolean closed;
+
+        /** Subscribes, unless the operation was cancelled. */
+        Signals(Publisher<T> source, long demand) {
+            this.demand = demand;
+            requireOwnThread();
+            var unused = nanosLeft();
+            source.subscribe(this);
+        }
+
+        /** Subscribes in any case. */
+        Signals(Publisher<T> source) {
+            this.demand = Long.MAX_VALUE;
+            requireOwnThread();
+            source.subscribe(this);
+        }
+
+        private void requireOwnThread() {
+            if (Schedulers.isNonBlockingThread(reader)
+                    || reader instanceof FastThreadLocalThread
+                    || reader instanceof PoolThread) {
+                throw new IllegalStateException(
+                        "thread " + reader.getName() + " is shared and must not wait: use Await.sequential");
+            }
+        }
+
+        /** Returns the time until the deadline. Throws if the operation was cancelled. */
+        private long nanosLeft() {
+            Long end = DEADLINE.get();
+            long left = end == null ? Long.MAX_VALUE : end - System.nanoTime();
+            if (left <= 0 || reader.isInterrupted()) {
+                throw new Cancellation();
+            }
+            return left;
+        }
+
+        /** Returns the value of a {@code Mono}. One that has come is returned even after an interrupt, so that the caller can close it. */
+        @Nullable
+        T only() {
+            while (!ended) {
+                if (reader.isInterrupted() && !items.isEmpty()) {
+                    return items.poll();
+                }
+                LockSupport.parkNanos(nanosLeft());
+            }
+            throwFailure();
+            return items.poll();
+        }
+
+        /** Returns the next item; null after the last one. A failure comes after the items that were sent before it. */
+        @Nullable
+        T next() {
+            while (true) {
+                long left = nanosLeft();
+                boolean last = ended;
+                T item = items.poll();
+                if (item != null) {
+                    return item;
+                }
+                if (last) {
+                    throwFailure();
+                    return null;
+                }
+                LockSupport.parkNanos(left);
+            }
+        }
+
+        void requestOne() {
+            Subscription known = subscription;
+            if (known != null) {
+                known.request(1);
+            }
+        }
+
+        void throwFailure() {
+            Throwable known = failure;
+            if (known instanceof Error error) {
+                throw error;
+            }
+            if (known != null) {
+                throw known instanceof IOException io ? new SignalledIoFailure(io) : Exceptions.propagate(known);
+            }
+        }
+
+        @Override
+        public void onSubscribe(Subscription given) {
+            subscription = given;
+            if (closed) {
+                given.cancel();
+            } else {
+                given.request(demand);
+            }
+        }
+
+        @Override
+        public void onNext(T item) {
+            items.add(item);
+            LockSupport.unpark(reader);
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            failure = error;
+            onComplete();
+        }
+
+        @Override
+        public void onComplete() {
+            ended = true;
+            LockSupport.unpark(reader);
+        }
+
+        /** Cancels what has not ended. The interrupt is hidden meanwhile: it would close a file channel that a clean-up uses. */
+        @Override
+        public void close() {
+            closed = true;
+            Subscription known = subscription;
+            if (known == null || ended) {
+                return;
+            }
+            boolean interrupted = Thread.interrupted();
+            try {
+                known.cancel();
+            } finally {
+                if (interrupted) {
+                    reader.interrupt();
+                }
+            }
+        }
+    }
+}
