@@ -2,15 +2,14 @@ package io.tidemark.pipeline;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.cli.Commands;
-import io.tidemark.pipeline.cli.archive.HandParser;
-import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
-import reactor.core.publisher.Mono;
 
 /**
  * A program that runs one command of Tidemark after the other, so that scenarios need not start Java for each. It runs as the
@@ -123,28 +121,17 @@ public final class CommandHost {
         }
     }
 
-    private static Invocation parse(Contract contract, String[] words) {
-        return switch (CommandWords.asksForHelp(words) ? Contract.TABLE : contract) {
-            case ARCHIVE_COMMAND -> HandParser.archivePush(words);
-            case RESTORE_COMMAND -> HandParser.archiveGet(words);
-            case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER -> Commands.parse(words);
-        };
-    }
-
     private static int run(String[] words, Console console) {
         Contract contract = Contract.of(words);
         try {
-            Invocation invocation = parse(contract, words);
-            Wiring wiring = new Wiring(
-                    invocation.options(), console.with(invocation.options().verbosity()), contract);
+            Invocation invocation = Wiring.parse(words);
+            CommandContext context = Wiring.context(invocation.options(), console, contract);
             try {
-                return contract.number(
-                        requireNonNull(Mono.defer(() -> invocation.verb().run(wiring))
-                                .defaultIfEmpty(ExitCode.DONE)
-                                .block(LIMIT)));
+                return contract.number(requireNonNull(
+                        Await.sequential(() -> invocation.verb().run(context)).block(LIMIT)));
             } finally {
                 Thread.interrupted();
-                wiring.settle();
+                context.settle();
             }
         } catch (RuntimeException failure) {
             ExitCode code = ExitCode.of(failure);

@@ -1,18 +1,18 @@
 package io.tidemark.pipeline;
 
 import io.tidemark.pipeline.cli.BugReport;
-import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.ExitCodeReport;
-import io.tidemark.pipeline.cli.archive.HandParser;
 import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.PassedOn;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -30,7 +30,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** The program: finds out which command is meant, runs it, and ends with its exit code. */
@@ -64,7 +63,7 @@ public final class Main {
     /** Runs the command. Every failure, also an error of the JVM, becomes an exit code that the caller understands. */
     private int answer() {
         try {
-            ExitCode code = await(parse());
+            ExitCode code = await(Wiring.parse(args));
             if (console.out().checkError()) {
                 throw new StoreFailed("standard output could not be written");
             }
@@ -89,24 +88,12 @@ public final class Main {
         }
     }
 
-    private Invocation parse() {
-        if (CommandWords.asksForHelp(args)) {
-            return Commands.parse(args);
-        }
-        return switch (contract) {
-            case ARCHIVE_COMMAND -> HandParser.archivePush(args);
-            case RESTORE_COMMAND -> HandParser.archiveGet(args);
-            case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER -> Commands.parse(args);
-        };
-    }
-
     /**
      * Runs the command on a thread of its own, while this thread only waits. So signals and the deadline work even if the
      * operating system does not answer when the command opens a file.
      */
     private ExitCode await(Invocation invocation) throws Throwable {
-        Wiring wiring = new Wiring(
-                invocation.options(), console.with(invocation.options().verbosity()), contract);
+        CommandContext context = Wiring.context(invocation.options(), console, contract);
         CompletableFuture<ExitCode> answer = new CompletableFuture<>();
         Disposable.Swap running = Disposables.swap();
         // Without these two handlers, an error that ends a task on some thread would leave this thread waiting until
@@ -119,22 +106,17 @@ public final class Main {
             }
         });
         Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> interrupted(answer, running, wiring, invocation.verb()), "signal"));
-        Thread verb = new Thread(
-                () -> running.update(Mono.defer(() -> invocation.verb().run(wiring))
-                        .subscribe(
-                                answer::complete, answer::completeExceptionally, () -> answer.complete(ExitCode.DONE))),
-                "verb");
-        verb.setDaemon(true);
-        verb.start();
+                .addShutdownHook(new Thread(() -> interrupted(answer, running, context, invocation.verb()), "signal"));
+        running.update(Await.sequential(() -> invocation.verb().run(context))
+                .subscribe(answer::complete, answer::completeExceptionally));
         try {
-            return within(answer, wiring);
+            return within(answer, context);
         } catch (TimeoutException e) {
             running.dispose();
-            wiring.settle();
+            context.settle();
             throw new DeadlinePassed(
                     CommandWords.command(args) + " did not end within "
-                            + wiring.deadline().toSeconds() + " s",
+                            + Wiring.deadline(context, contract).toSeconds() + " s",
                     e);
         } catch (ExecutionException e) {
             throw e.getCause() == null ? e : e.getCause();
@@ -145,11 +127,11 @@ public final class Main {
      * Waits for the answer until the deadline. The deadline is looked up once a second, since it is known only when the command
      * has read the configuration.
      */
-    private static ExitCode within(CompletableFuture<ExitCode> answer, Wiring wiring)
+    private ExitCode within(CompletableFuture<ExitCode> answer, CommandContext context)
             throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
         while (true) {
-            Duration left = wiring.deadline().minusNanos(System.nanoTime() - start);
+            Duration left = Wiring.deadline(context, contract).minusNanos(System.nanoTime() - start);
             if (left.isNegative() || left.isZero()) {
                 throw new TimeoutException();
             }
@@ -162,7 +144,8 @@ public final class Main {
     }
 
     /** Runs at SIGTERM and SIGINT: undoes what is half done, and ends with the exit code that the caller expects. */
-    private void interrupted(CompletableFuture<ExitCode> answer, Disposable running, Wiring wiring, Verb verb) {
+    private void interrupted(
+            CompletableFuture<ExitCode> answer, Disposable running, CommandContext context, Verb verb) {
         if (answer.isDone()) {
             return;
         }
@@ -172,7 +155,7 @@ public final class Main {
         running.dispose();
         console.erase();
         console.err().println("tidemark: interrupted" + verb.whatIsLeft());
-        wiring.settle();
+        context.settle();
         say(contract.interrupted());
         Runtime.getRuntime().halt(contract.interrupted());
     }

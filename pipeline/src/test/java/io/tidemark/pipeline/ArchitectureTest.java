@@ -56,6 +56,7 @@ final class ArchitectureTest {
         {"check", "inspect", "maintenance"},
         VERBS,
         {"tde"},
+        {"json"},
         {"catalog", "keys", "stage"},
         {"postgres", "wal", "config", "event"},
         {"control"},

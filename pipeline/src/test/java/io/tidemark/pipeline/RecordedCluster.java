@@ -13,12 +13,14 @@ import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.cli.Commands;
-import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -185,21 +187,21 @@ final class RecordedCluster {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, /* autoFlush= */ true, StandardCharsets.UTF_8);
         Invocation invocation = Commands.parse(all);
-        Wiring wiring = new Wiring(
+        CommandContext context = Wiring.context(
                 invocation.options(),
                 new Console(out, Console.Sink.OTHER, out, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL),
                 Contract.of(all));
         // A restore writes the path of the launcher into restore_command.
         System.setProperty(
                 "tidemark.launcher", directory.resolve("bin/tidemark").toString());
-        ExitCode code = Mono.defer(() -> invocation.verb().run(wiring))
+        ExitCode code = Await.sequential(() -> invocation.verb().run(context))
                 .doOnError(failure -> out.println(ErrorText.of(failure)))
                 .doOnError(failure -> ExitCode.of(failure) == ExitCode.BUG, failure -> failure.printStackTrace(out))
                 .onErrorResume(failure -> Mono.just(ExitCode.of(failure)))
                 .defaultIfEmpty(ExitCode.DONE)
                 .block();
         System.clearProperty("tidemark.launcher");
-        wiring.settle();
+        context.settle();
         return new Ended(code.number(), said.toString(StandardCharsets.UTF_8));
     }
 }

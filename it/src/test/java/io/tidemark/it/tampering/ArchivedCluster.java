@@ -1,5 +1,6 @@
 package io.tidemark.it.tampering;
 
+import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -106,7 +107,7 @@ final class ArchivedCluster implements AutoCloseable {
     }
 
     private String backup() {
-        DirectoryCommand.Answer answer =
+        InProcessCommand.Answer answer =
                 succeed(run("backup", "--from-directory", path("data").toString(), "--json"));
         Matcher label = Pattern.compile("[0-9]{8}T[0-9]{6}Z-[0-9a-f]{6}").matcher(answer.said());
         if (!label.find()) {
@@ -117,7 +118,7 @@ final class ArchivedCluster implements AutoCloseable {
 
     private String init(Path repository, String key) throws IOException {
         Files.createDirectories(repository);
-        DirectoryCommand.Answer answer = succeed(DirectoryCommand.run(
+        InProcessCommand.Answer answer = succeed(DirectoryCommand.run(
                 path("data"),
                 "init",
                 "--json",
@@ -138,12 +139,12 @@ final class ArchivedCluster implements AutoCloseable {
         return found.group(1);
     }
 
-    private DirectoryCommand.Answer run(String... args) {
+    private InProcessCommand.Answer run(String... args) {
         return run(path("repository"), args);
     }
 
     /** Runs a command for this cluster with another directory as its repository. */
-    DirectoryCommand.Answer run(Path repository, String... args) {
+    InProcessCommand.Answer run(Path repository, String... args) {
         List<String> all = new ArrayList<>(List.of(args));
         for (String setting : List.of(
                 "cluster.prod.data-directory=" + path("data"),
@@ -222,7 +223,7 @@ final class ArchivedCluster implements AutoCloseable {
         return scratch.root().resolve(name);
     }
 
-    static DirectoryCommand.Answer succeed(DirectoryCommand.Answer answer) {
+    static InProcessCommand.Answer succeed(InProcessCommand.Answer answer) {
         if (answer.exit() != 0) {
             throw new AssertionError("exit " + answer.exit() + "\n" + answer.said());
         }

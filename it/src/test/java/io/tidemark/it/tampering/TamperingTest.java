@@ -2,6 +2,7 @@ package io.tidemark.it.tampering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.tampering.Tampering.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ class TamperingTest {
         if (pushed.result() == Result.GOOD) {
             expect(tampering, "archive-get of what was pushed", Set.of(Result.GOOD), get(repository, next));
         }
-        DirectoryCommand.Answer info = cluster.run(repository, "info", "--json");
+        InProcessCommand.Answer info = cluster.run(repository, "info", "--json");
         assertThat(info.exit()).as("info after %s: %s", tampering, info.said()).isNotEqualTo(70);
     }
 
@@ -97,7 +98,7 @@ class TamperingTest {
 
     private Probe get(Path repository, Path original) throws IOException {
         Path to = cluster.fresh("got");
-        DirectoryCommand.Answer answer =
+        InProcessCommand.Answer answer =
                 cluster.run(repository, "archive-get", original.getFileName().toString(), to.toString());
         return switch (answer.exit()) {
             case 0 -> {
@@ -117,11 +118,11 @@ class TamperingTest {
     }
 
     private Probe push(Path repository, Path file) {
-        DirectoryCommand.Answer answer = cluster.run(repository, "archive-push", file.toString());
+        InProcessCommand.Answer answer = cluster.run(repository, "archive-push", file.toString());
         return answer.exit() == 0 ? new Probe(Result.GOOD, answer.said()) : named(answer);
     }
 
-    private DirectoryCommand.Answer restore(Path repository, Path to) {
+    private InProcessCommand.Answer restore(Path repository, Path to) {
         return cluster.run(
                 repository,
                 "restore",
@@ -135,7 +136,7 @@ class TamperingTest {
     /** Restores, and checks that every file in the new directory is equal to the original one, or to its beginning. */
     private Probe restored(Path repository) throws IOException {
         Path to = cluster.fresh("restored");
-        DirectoryCommand.Answer answer = restore(repository, to);
+        InProcessCommand.Answer answer = restore(repository, to);
         if (answer.exit() == 0) {
             assertThat(tree(to)).as(answer.said()).isEqualTo(restored);
             return new Probe(Result.GOOD, answer.said());
@@ -151,7 +152,7 @@ class TamperingTest {
         return named(answer);
     }
 
-    private void assertPartOfGolden(Path to, String name, DirectoryCommand.Answer answer) throws IOException {
+    private void assertPartOfGolden(Path to, String name, InProcessCommand.Answer answer) throws IOException {
         assertThat(restored).as(answer.said()).containsKey(name);
         byte[] found = Files.readAllBytes(to.resolve(name));
         byte[] whole = Files.readAllBytes(golden.resolve(name));
@@ -163,7 +164,7 @@ class TamperingTest {
         }
     }
 
-    private static Probe named(DirectoryCommand.Answer answer) {
+    private static Probe named(InProcessCommand.Answer answer) {
         assertThat(answer.exit()).as(answer.said()).isNotEqualTo(70);
         assertThat(answer.said()).as("an error without words").containsPattern("tidemark: .{10}");
         return new Probe(Result.NAMED, answer.said());

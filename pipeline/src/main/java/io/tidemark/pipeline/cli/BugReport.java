@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli;
 
 import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

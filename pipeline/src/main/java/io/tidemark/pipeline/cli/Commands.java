@@ -33,7 +33,6 @@ import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
-import reactor.core.publisher.Mono;
 
 /**
  * The list of all commands. {@link Verb} says how to add one. archive-push and archive-get do not load this class, so that they
@@ -125,10 +124,12 @@ public final class Commands {
      * Shows the help or version, then fails. Otherwise PostgreSQL would take exit code 0 as proof that the file was archived.
      */
     private static Verb withoutSuccess(Verb text) {
-        return bench -> text.run(bench)
-                .then(Mono.error(() -> new UsageError(
-                        "no file was archived or fetched, because the command has the option --help or --version",
-                        "remove that option from archive_command or restore_command")));
+        return context -> {
+            text.run(context);
+            throw new UsageError(
+                    "no file was archived or fetched, because the command has the option --help or --version",
+                    "remove that option from archive_command or restore_command");
+        };
     }
 
     private static String[] asOption(String[] args) {

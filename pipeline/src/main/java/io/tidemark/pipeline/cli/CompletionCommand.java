@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -22,12 +24,16 @@ final class CompletionCommand implements Verb {
     String shell = "";
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromSupplier(() -> {
             if (!shell.equals("bash") && !shell.equals("zsh")) {
                 throw new UsageError("no completion for that shell; known: bash, zsh");
             }
-            bench.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
+            context.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
             return ExitCode.DONE;
         });
     }

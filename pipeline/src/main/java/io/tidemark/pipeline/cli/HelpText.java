@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.cli;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,9 +34,13 @@ final class HelpText implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromSupplier(() -> {
-            bench.console().out().print(text(bench.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
+            context.console().out().print(text(context.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
             return ExitCode.DONE;
         });
     }

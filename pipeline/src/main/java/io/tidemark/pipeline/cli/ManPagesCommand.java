@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,12 +23,16 @@ final class ManPagesCommand implements Verb {
     Path directory = Path.of("");
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromCallable(() -> {
-                    write(bench.workingDirectory().resolve(directory));
+                    write(context.workingDirectory().resolve(directory));
                     return ExitCode.DONE;
                 })
-                .subscribeOn(bench.files());
+                .subscribeOn(context.files());
     }
 
     private static void write(Path directory) {

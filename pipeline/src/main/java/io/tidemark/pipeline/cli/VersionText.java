@@ -1,17 +1,23 @@
 package io.tidemark.pipeline.cli;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.CommandContext;
 import reactor.core.publisher.Mono;
 
 final class VersionText implements Verb {
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromSupplier(() -> {
-            bench.console().out().println("tidemark " + ProductVersion.text());
+            context.console().out().println("tidemark " + ProductVersion.text());
             return ExitCode.DONE;
         });
     }

@@ -1,9 +1,7 @@
 package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.Limits;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -16,7 +14,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The threads, event loops and memory of one process. Everything that depends on a configuration is in a {@link Site}. A
+ * The threads, event loops and memory of one process. Everything that depends on a configuration is in a {@link CommandContext}. A
  * process may have several of these, one after the other or at the same time.
  */
 public final class Engine {
@@ -37,16 +35,6 @@ public final class Engine {
     public Engine(Clock clock, Map<String, String> environment) {
         this.clock = clock;
         this.environment = Map.copyOf(environment);
-    }
-
-    /**
-     * Returns the stores, keys and clients of a configuration.
-     *
-     * @param configuration read when a part needs it; some commands need none
-     * @param events asked for when a part needs it
-     */
-    public ConfiguredSite site(Supplier<Configuration> configuration, Supplier<EventLog> events, Occasion occasion) {
-        return new ConfiguredSite(this, configuration, events, occasion);
     }
 
     public Clock clock() {
@@ -93,10 +81,10 @@ public final class Engine {
     }
 
     /** Ends the threads. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
-    public void settle(ConfiguredSite site) {
+    void settle(Runnable closeClients, Supplier<Mono<Void>> closeStores) {
         Await.settle(CLEAN_UP);
-        site.closeKeyServers();
-        Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), site.closeFlow())
+        closeClients.run();
+        Mono.whenDelayError(loops == null ? Mono.empty() : loops.close(), end(cpu), end(files), closeStores.get())
                 .timeout(SETTLE, Schedulers.boundedElastic())
                 .onErrorComplete()
                 .block();

@@ -4,7 +4,7 @@ import io.tidemark.pipeline.config.Configuration;
 import java.time.Duration;
 
 /**
- * The use for which a site is built. It decides how long one operation on a store may take, and whether classes are left out so
+ * The use for which a context is built. It decides how long one operation on a store may take, and whether classes are left out so
  * that the process starts quickly.
  */
 public enum Occasion {

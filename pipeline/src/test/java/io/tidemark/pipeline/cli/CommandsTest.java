@@ -3,10 +3,10 @@ package io.tidemark.pipeline.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;

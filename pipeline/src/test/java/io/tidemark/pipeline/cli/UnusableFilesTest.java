@@ -2,12 +2,11 @@ package io.tidemark.pipeline.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,19 +20,14 @@ final class UnusableFilesTest {
     @TempDir
     Path directory;
 
-    private TestWorkbench bench;
+    private TestCommands bench;
 
     @BeforeEach
     void open() throws IOException {
         Files.writeString(directory.resolve("file"), "x");
         Files.createDirectories(directory.resolve("full/000000010000000000000001"));
         Files.createSymbolicLink(directory.resolve("circle"), directory.resolve("circle"));
-        bench = new TestWorkbench(directory);
-    }
-
-    @AfterEach
-    void close() {
-        bench.close();
+        bench = new TestCommands(directory);
     }
 
     @ParameterizedTest

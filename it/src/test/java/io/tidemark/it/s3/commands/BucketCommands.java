@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.it.s3.Identity;
+import io.tidemark.pipeline.Wiring;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.sinks.s3.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,37 +39,28 @@ public final class BucketCommands implements AutoCloseable {
         List<String> words = new ArrayList<>();
         settings.forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
         this.settings = List.copyOf(words);
-        this.buckets = new BucketConnections(identity, InProcessCommand.FILES, OPERATION);
+        this.buckets = new BucketConnections(identity, InProcessCommand.ENGINE.files(), OPERATION);
     }
 
     /** Runs a command to its end. */
     public InProcessCommand.Answer run(String... args) {
         List<String> all = new ArrayList<>(List.of(args));
         all.addAll(settings);
-        return InProcessCommand.run(
-                directory, LIMIT, surroundings -> new BucketCommand(surroundings, buckets), all.toArray(String[]::new));
+        return InProcessCommand.run(directory, LIMIT, new BucketStores(buckets), all.toArray(String[]::new));
     }
 
     /** Opens the only repository in the configuration, does the work, and closes it. */
     public <T> T with(Function<Repository, Mono<T>> work) {
         List<String> words = new ArrayList<>(List.of("info"));
         words.addAll(settings);
-        BucketCommand command = new BucketCommand(
-                new InProcessCommand.Surroundings(
-                        io.tidemark.pipeline.cli.Commands.parse(words.toArray(String[]::new))
-                                .options(),
-                        directory,
-                        InProcessCommand.consoleOn(System.out)),
-                buckets);
+        CommandContext command = InProcessCommand.context(
+                Wiring.parse(words.toArray(String[]::new)).options(), directory, System.out, new BucketStores(buckets));
         ClusterSettings cluster = command.cluster();
         RepositorySettings only =
                 command.configuration().repositories(List.of()).get(0);
-        return requireNonNull(Mono.usingWhen(
-                        command.repositories(cluster)
-                                .open(only.name(), only.requirement(), command.store(cluster, only)),
-                        work,
-                        opened -> Mono.fromRunnable(opened::close))
-                .block(LIMIT));
+        return requireNonNull(
+                Mono.usingWhen(command.open(cluster, only), work, opened -> Mono.fromRunnable(opened::close))
+                        .block(LIMIT));
     }
 
     /** Returns whether uploads have released all memory. */

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli.archive;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
@@ -8,9 +10,8 @@ import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -60,14 +61,18 @@ public final class ArchiveGetCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return NextTimeDaemon.after(
                 Mono.defer(() -> answered(
-                        bench,
-                        bench.cluster(),
+                        context,
+                        context.cluster(),
                         Path.of(""),
                         (origin, repositories, fetcher, request) -> fetcher.fetch(request))),
-                bench);
+                context);
     }
 
     /** Fetches a file. The daemon may have it in memory already. */
@@ -76,16 +81,17 @@ public final class ArchiveGetCommand implements Verb {
     }
 
     /** @param workingDirectory of the process that asks */
-    public Mono<ExitCode> answered(Site site, ClusterSettings cluster, Path workingDirectory, Fetching fetching) {
+    public Mono<ExitCode> answered(
+            CommandContext context, ClusterSettings cluster, Path workingDirectory, Fetching fetching) {
         return Mono.fromCallable(() -> Origin.find(cluster.dataDirectory(), workingDirectory))
-                .subscribeOn(site.files())
+                .subscribeOn(context.files())
                 .flatMap(origin -> {
-                    WalFetcher fetcher = new WalOperations(site, cluster).fetcher(origin, repositories);
+                    WalFetcher fetcher = new WalOperations(context, cluster).fetcher(origin, repositories);
                     FetchRequest request = request(origin);
                     return fetching.fetch(origin, repositories, fetcher, request)
                             .flatMap(answer -> answer instanceof Answer.InDoubt doubt
                                     ? Mono.defer(() -> inDoubt(fetcher, request, doubt))
-                                            .subscribeOn(site.files())
+                                            .subscribeOn(context.files())
                                     : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
                 });
     }

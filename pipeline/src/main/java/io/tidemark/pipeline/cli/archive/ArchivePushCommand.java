@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.archive;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import java.nio.file.Path;
@@ -26,14 +28,18 @@ public final class ArchivePushCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return NextTimeDaemon.after(pushed(bench), bench);
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
     }
 
-    private Mono<ExitCode> pushed(Workbench bench) {
-        return Mono.fromCallable(() -> new WalOperations(bench, bench.cluster())
-                        .archiver(Origin.find(bench.cluster().dataDirectory(), Path.of("")), Reach.ALL))
-                .subscribeOn(bench.files())
+    private Mono<ExitCode> work(CommandContext context) {
+        return NextTimeDaemon.after(pushed(context), context);
+    }
+
+    private Mono<ExitCode> pushed(CommandContext context) {
+        return Mono.fromCallable(() -> new WalOperations(context, context.cluster())
+                        .archiver(Origin.find(context.cluster().dataDirectory(), Path.of("")), Reach.ALL))
+                .subscribeOn(context.files())
                 .flatMap(archiver -> archiver.push(file()))
                 .thenReturn(ExitCode.DONE);
     }

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.archive;
 
 import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
-import io.tidemark.pipeline.cli.command.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.archive;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Path;
@@ -22,17 +22,17 @@ final class NextTimeDaemon {
     private NextTimeDaemon() {}
 
     /** Returns the same answer or the same failure, after a daemon was started if the configuration allows it. */
-    static Mono<ExitCode> after(Mono<ExitCode> answer, Workbench bench) {
-        Mono<Void> start = Mono.<Void>fromRunnable(() -> start(bench))
-                .subscribeOn(bench.files())
+    static Mono<ExitCode> after(Mono<ExitCode> answer, CommandContext context) {
+        Mono<Void> start = Mono.<Void>fromRunnable(() -> start(context))
+                .subscribeOn(context.files())
                 .onErrorComplete();
         return answer.onErrorResume(failure -> start.then(Mono.error(failure))).flatMap(code -> start.thenReturn(code));
     }
 
-    private static void start(Workbench bench) {
+    private static void start(CommandContext context) {
         Product.Installation installation;
         try {
-            installation = bench.installation();
+            installation = context.installation();
         } catch (UsageError startedByHand) {
             return;
         }
@@ -40,24 +40,24 @@ final class NextTimeDaemon {
                         new BackgroundStart.Program(
                                 installation.libraries().resolve("tidemark-client"),
                                 installation.launcher(),
-                                options(bench)),
+                                options(context)),
                         SocketPlace.allOfThisProcess(System.getenv()),
                         Path.of("/proc"),
-                        bench.clock(),
-                        bench.events())
-                .start(bench.configuration().daemon(), bench.workingDirectory());
+                        context.clock(),
+                        context.events())
+                .start(context.configuration().daemon(), context.workingDirectory());
     }
 
     /**
      * Returns the options for the daemon. It works in another directory, so it gets the absolute path of the configuration
      * file.
      */
-    private static List<String> options(Workbench bench) {
-        GlobalOptions said = bench.options();
+    private static List<String> options(CommandContext context) {
+        GlobalOptions said = context.options();
         Map<String, String> environment = System.getenv();
         List<String> options = new ArrayList<>();
         if (said.config() != null || environment.containsKey("TIDEMARK_CONFIG")) {
-            Path file = ConfigurationReader.file(said.config(), environment, bench.workingDirectory());
+            Path file = ConfigurationReader.file(said.config(), environment, context.workingDirectory());
             options.addAll(List.of("--config", file.toString()));
         }
         said.set().forEach(setting -> options.addAll(List.of("--set", setting)));

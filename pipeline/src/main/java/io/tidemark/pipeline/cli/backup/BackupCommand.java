@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.backup;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
@@ -10,16 +11,16 @@ import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.repository.ExpireText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.cli.text.TrafficJson;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
@@ -111,14 +112,18 @@ public final class BackupCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         requireFitting();
-        ClusterSettings cluster = bench.cluster();
+        ClusterSettings cluster = context.cluster();
         return Mono.usingWhen(
-                new OpenedRepositories(bench, cluster, (repository, why) -> leftOut(bench, repository, why)).open(),
+                new OpenedRepositories(context, cluster, (repository, why) -> leftOut(context, repository, why)).open(),
                 opened -> {
                     BackupOperation backup = new BackupOperation(
-                            bench,
+                            context,
                             cluster,
                             opened,
                             spill(System.getenv().get("TMPDIR")),
@@ -128,18 +133,18 @@ public final class BackupCommand implements Verb {
                                     force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED));
                     Path source = directory;
                     return source == null
-                            ? online(bench, backup, opened)
+                            ? online(context, backup, opened)
                             : stopped(
-                                    bench,
+                                    context,
                                     backup,
                                     opened,
-                                    bench.workingDirectory().resolve(source));
+                                    context.workingDirectory().resolve(source));
                 },
                 OpenedRepositories::close);
     }
 
-    private static void leftOut(Workbench bench, String repository, Throwable why) {
-        bench.console()
+    private static void leftOut(CommandContext context, String repository, Throwable why) {
+        context.console()
                 .err()
                 .println("WARNING: repository \"" + repository + "\" is left out: "
                         + Printable.of(String.valueOf(why.getMessage())));
@@ -156,46 +161,49 @@ public final class BackupCommand implements Verb {
         }
     }
 
-    private Mono<ExitCode> online(Workbench bench, BackupOperation backup, List<Repository> opened) {
-        OnlineBackup.Request request = asked(bench.configuration().backup());
+    private Mono<ExitCode> online(CommandContext context, BackupOperation backup, List<Repository> opened) {
+        OnlineBackup.Request request = asked(context.configuration().backup());
         if (dryRun) {
             return backup.plan(request).map(plan -> {
                 report(
-                        bench,
+                        context,
                         OnlineReport.json(plan, opened),
                         OnlineReport.text(plan, opened),
-                        bench.console().out());
+                        context.console().out());
                 return ExitCode.DONE;
             });
         }
-        return shown(bench, opened, progress -> backup.run(request, progress));
+        return shown(context, opened, progress -> backup.run(request, progress));
     }
 
-    private Mono<ExitCode> stopped(Workbench bench, BackupOperation backup, List<Repository> opened, Path source) {
+    private Mono<ExitCode> stopped(
+            CommandContext context, BackupOperation backup, List<Repository> opened, Path source) {
         if (dryRun) {
             return backup.plan(source).map(plan -> {
                 report(
-                        bench,
+                        context,
                         BackupReport.json(plan, opened),
                         BackupReport.text(plan, opened),
-                        bench.console().out());
+                        context.console().out());
                 return ExitCode.DONE;
             });
         }
-        return shown(bench, opened, progress -> backup.run(source, progress));
+        return shown(context, opened, progress -> backup.run(source, progress));
     }
 
     private Mono<ExitCode> shown(
-            Workbench bench, List<Repository> opened, Function<Progress, Mono<BackupOperation.Finished>> running) {
-        ProgressLine progress = new ProgressLine("backup", bench.console(), bench.clock(), bench.cpu());
+            CommandContext context,
+            List<Repository> opened,
+            Function<Progress, Mono<BackupOperation.Finished>> running) {
+        ProgressLine progress = new ProgressLine("backup", context.console(), context.clock(), context.cpu());
         return progress.shownDuring(running.apply(progress))
                 .delayUntil(finished ->
-                        hold ? held(bench, opened, finished.result().header().label()) : Mono.empty())
-                .map(finished -> told(bench, finished));
+                        hold ? held(context, opened, finished.result().header().label()) : Mono.empty())
+                .map(finished -> told(context, finished));
     }
 
-    private static Mono<Void> held(Workbench bench, List<Repository> opened, BackupLabel label) {
-        ExpireOperation expire = new ExpireOperation(bench, bench.cluster());
+    private static Mono<Void> held(CommandContext context, List<Repository> opened, BackupLabel label) {
+        ExpireOperation expire = new ExpireOperation(context, context.cluster());
         return Flux.fromIterable(opened)
                 .transform(inTurn(repository -> expire.hold(repository, label), 1))
                 .then()
@@ -218,27 +226,27 @@ public final class BackupCommand implements Verb {
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));
     }
 
-    private void report(Workbench bench, JsonObject object, List<String> text, PrintStream lines) {
+    private void report(CommandContext context, JsonObject object, List<String> text, PrintStream lines) {
         if (json) {
-            bench.console().out().println(object);
+            context.console().out().println(object);
         } else {
             text.forEach(lines::println);
         }
     }
 
-    private ExitCode told(Workbench bench, BackupOperation.Finished finished) {
+    private ExitCode told(CommandContext context, BackupOperation.Finished finished) {
         BackupResult result = finished.result();
         JsonObject object = BackupReport.json(result);
         object.addProperty("held", hold);
         object.add("expiry", ExpireText.json(finished.expiry()));
-        object.add("requests", TrafficJson.of(bench.traffic()));
+        object.add("requests", TrafficJson.of(context.traffic()));
         List<String> text = new ArrayList<>(BackupReport.text(result));
         text.addAll(ExpireText.lines(finished.expiry()));
         report(
-                bench,
+                context,
                 object,
                 text,
-                bench.console().report(needsAPerson(finished) ? Weight.NEEDS_A_PERSON : Weight.GOOD));
+                context.console().report(needsAPerson(finished) ? Weight.NEEDS_A_PERSON : Weight.GOOD));
         finished.requireGood();
         return ExitCode.DONE;
     }

@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.util.ArrayList;
 import java.util.List;
 

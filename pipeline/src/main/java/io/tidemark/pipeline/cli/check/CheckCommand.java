@@ -1,17 +1,19 @@
 package io.tidemark.pipeline.cli.check;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.command.CarriedConfiguration;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.operation.CheckOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.PrintStream;
@@ -64,29 +66,33 @@ public final class CheckCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (json && nagios) {
             throw new UsageError("--json and --nagios: one of the two");
         }
-        Mono<ExitCode> checked = Mono.defer(() -> checked(bench, time(timeout)));
-        return nagios ? checked.onErrorResume(failure -> unknown(bench, failure)) : checked;
+        Mono<ExitCode> checked = Mono.defer(() -> checked(context, time(timeout)));
+        return nagios ? checked.onErrorResume(failure -> unknown(context, failure)) : checked;
     }
 
-    private Mono<ExitCode> checked(Workbench bench, Duration deadline) {
-        ClusterSettings cluster = bench.cluster();
+    private Mono<ExitCode> checked(CommandContext context, Duration deadline) {
+        ClusterSettings cluster = context.cluster();
         CheckOperation.Request request = new CheckOperation.Request(
-                bench.effective(),
-                archiveCommand(bench, cluster),
-                scheduleTaken(bench, cluster.name()),
+                context.effective(),
+                archiveCommand(context, cluster),
+                scheduleTaken(context, cluster.name()),
                 deadline,
                 dryRun ? Mode.DRY_RUN : Mode.TRY);
-        Instant begun = bench.clock().instant();
-        return new CheckOperation(bench, cluster)
+        Instant begun = context.clock().instant();
+        return new CheckOperation(context, cluster)
                 .run(request)
                 .doOnNext(finding -> {
                     if (!json && !nagios) {
-                        PrintStream lines = lines(bench, weight(finding.verdict()));
-                        CheckReport.lines(finding, bench.console().reportIsColoured())
+                        PrintStream lines = lines(context, weight(finding.verdict()));
+                        CheckReport.lines(finding, context.console().reportIsColoured())
                                 .forEach(lines::println);
                     }
                 })
@@ -94,36 +100,36 @@ public final class CheckCommand implements Verb {
                 .map(findings -> new CheckReport(
                         cluster.name(),
                         findings,
-                        Duration.between(begun, bench.clock().instant()),
+                        Duration.between(begun, context.clock().instant()),
                         deadline))
-                .map(report -> told(bench, report));
+                .map(report -> told(context, report));
     }
 
     /** Returns whether the running daemon takes backups of the cluster. Only a service does so. */
-    private static Mono<Boolean> scheduleTaken(Workbench bench, String cluster) {
+    private static Mono<Boolean> scheduleTaken(CommandContext context, String cluster) {
         return Mono.defer(() -> {
             StringBuilder said = new StringBuilder();
-            return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), bench.files())
+            return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files())
                     .statusAsJson(said::append)
                     .map(running -> running && HostMetrics.takesBackups(said.toString(), cluster));
         });
     }
 
-    private ExitCode told(Workbench bench, CheckReport report) {
+    private ExitCode told(CommandContext context, CheckReport report) {
         if (nagios) {
-            bench.console().out().println(report.nagiosLine());
+            context.console().out().println(report.nagiosLine());
             return report.nagiosCode();
         }
         if (json) {
-            bench.console().out().println(report.json(dryRun ? CheckReport.Run.DRY : CheckReport.Run.REAL));
+            context.console().out().println(report.json(dryRun ? CheckReport.Run.DRY : CheckReport.Run.REAL));
         } else {
-            lines(bench, Weight.GOOD).println(report.summary());
+            lines(context, Weight.GOOD).println(report.summary());
         }
         return report.worst();
     }
 
-    private PrintStream lines(Workbench bench, Weight weight) {
-        return dryRun ? bench.console().out() : bench.console().report(weight);
+    private PrintStream lines(CommandContext context, Weight weight) {
+        return dryRun ? context.console().out() : context.console().report(weight);
     }
 
     private static Weight weight(Verdict verdict) {
@@ -131,17 +137,17 @@ public final class CheckCommand implements Verb {
     }
 
     /** Nagios shows only standard output, so the failure is printed there too. */
-    private static Mono<ExitCode> unknown(Workbench bench, Throwable failure) {
-        return Mono.fromRunnable(() -> bench.console().out().println(CheckReport.nagiosUnknown(failure)))
+    private static Mono<ExitCode> unknown(CommandContext context, Throwable failure) {
+        return Mono.fromRunnable(() -> context.console().out().println(CheckReport.nagiosUnknown(failure)))
                 .then(Mono.error(failure));
     }
 
-    private static ExpectedCommand archiveCommand(Workbench bench, ClusterSettings cluster) {
+    private static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {
         List<String> words =
-                CarriedConfiguration.words(bench.options(), bench.effective(), bench.workingDirectory(), cluster);
+                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory(), cluster);
         int config = words.indexOf("--config");
         return new ExpectedCommand(
-                bench.installation().launcher().toAbsolutePath(),
+                context.installation().launcher().toAbsolutePath(),
                 words,
                 config < 0 ? null : words.get(config + 1),
                 cluster.name());

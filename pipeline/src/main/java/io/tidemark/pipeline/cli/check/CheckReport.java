@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

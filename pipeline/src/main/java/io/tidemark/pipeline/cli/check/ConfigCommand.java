@@ -1,14 +1,16 @@
 package io.tidemark.pipeline.cli.check;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.extras.ConfigImportCommand;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.declaration.ConfigurationReference;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.io.PrintStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,13 +44,17 @@ public final class ConfigCommand {
         boolean json;
 
         @Override
-        public Mono<ExitCode> run(Workbench bench) {
+        public ExitCode run(CommandContext context) {
+            return await(work(context));
+        }
+
+        private Mono<ExitCode> work(CommandContext context) {
             return Mono.fromSupplier(() -> {
-                PrintStream out = bench.console().out();
+                PrintStream out = context.console().out();
                 if (json) {
-                    out.println(json(bench.effective()));
+                    out.println(json(context.effective()));
                 } else {
-                    bench.effective().lines().forEach(line -> out.println(text(line)));
+                    context.effective().lines().forEach(line -> out.println(text(line)));
                 }
                 return ExitCode.DONE;
             });
@@ -78,9 +84,13 @@ public final class ConfigCommand {
     @Command(name = "reference", description = "Prints the reference of every setting (Markdown).")
     static final class Reference implements Verb {
         @Override
-        public Mono<ExitCode> run(Workbench bench) {
+        public ExitCode run(CommandContext context) {
+            return await(work(context));
+        }
+
+        private Mono<ExitCode> work(CommandContext context) {
             return Mono.fromSupplier(() -> {
-                bench.console().out().print(ConfigurationReference.markdown());
+                context.console().out().print(ConfigurationReference.markdown());
                 return ExitCode.DONE;
             });
         }
@@ -93,9 +103,13 @@ public final class ConfigCommand {
             footer = {"tidemark config template > /etc/tidemark/tidemark.yaml"})
     static final class Template implements Verb {
         @Override
-        public Mono<ExitCode> run(Workbench bench) {
+        public ExitCode run(CommandContext context) {
+            return await(work(context));
+        }
+
+        private Mono<ExitCode> work(CommandContext context) {
             return Mono.fromSupplier(() -> {
-                bench.console().out().print(ConfigurationReference.template());
+                context.console().out().print(ConfigurationReference.template());
                 return ExitCode.DONE;
             });
         }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.command;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,17 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.Daemon;
 import io.tidemark.pipeline.daemon.DaemonSetup;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.FileThreads;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -34,16 +36,20 @@ public final class DaemonCommand implements Verb {
     boolean background;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.defer(() -> {
             FileThreads threads = new FileThreads("daemon");
             Daemon daemon = new Daemon(
-                    setup(bench),
-                    new ServedWork(kind(), bench.engine(), ScheduledBackupCommand.words(bench), bench.events()),
+                    setup(context),
+                    new ServedWork(kind(), context, ScheduledBackupCommand.words(context)),
                     threads,
                     threads,
-                    bench.clock(),
-                    bench.events());
+                    context.clock(),
+                    context.events());
             daemon.obeySignals();
             return daemon.run().doFinally(signal -> threads.dispose()).thenReturn(ExitCode.DONE);
         });
@@ -53,14 +59,14 @@ public final class DaemonCommand implements Verb {
         return background ? Kind.BACKGROUND : Kind.SERVICE;
     }
 
-    private DaemonSetup setup(Workbench bench) {
+    private DaemonSetup setup(CommandContext context) {
         Map<String, String> environment = System.getenv();
-        GlobalOptions options = bench.options();
-        Path directory = bench.workingDirectory();
+        GlobalOptions options = context.options();
+        Path directory = context.workingDirectory();
         return new DaemonSetup(
                 kind(),
                 SocketPlace.allOfThisProcess(environment),
-                bench.installation().libraries(),
+                context.installation().libraries(),
                 ConfigurationReader.file(options.config(), environment, directory),
                 () -> ConfigurationReader.read(options.config(), options.set(), environment, directory),
                 environment);

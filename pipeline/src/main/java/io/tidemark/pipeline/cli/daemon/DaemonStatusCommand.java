@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import java.io.PrintStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,11 +26,15 @@ final class DaemonStatusCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        PrintStream out = bench.console().out();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        PrintStream out = context.console().out();
         return Mono.defer(() -> {
                     RunningDaemon daemon =
-                            new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), bench.files());
+                            new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files());
                     return json
                             ? daemon.statusAsJson(out::println)
                             : daemon.status(line -> out.println(Printable.of(line)));

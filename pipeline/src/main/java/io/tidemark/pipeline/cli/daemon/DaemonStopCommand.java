@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import io.tidemark.pipeline.cli.command.Console.Weight;
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
 import picocli.CommandLine.Command;
 import reactor.core.publisher.Mono;
 
@@ -18,10 +20,15 @@ import reactor.core.publisher.Mono;
         footer = "tidemark daemon stop")
 final class DaemonStopCommand implements Verb {
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return Mono.defer(() -> new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), bench.files()).stop())
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        return Mono.defer(
+                        () -> new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files()).stop())
                 .doOnNext(ran ->
-                        bench.console().report(Weight.GOOD).println(ran ? "stopped" : "no daemon runs for this user"))
+                        context.console().report(Weight.GOOD).println(ran ? "stopped" : "no daemon runs for this user"))
                 .thenReturn(ExitCode.DONE);
     }
 }

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.cli.daemon;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJob;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -20,7 +22,7 @@ public final class ScheduledBackupCommand implements Verb {
     static final String NAME = "scheduled-backup";
 
     /** Returns the command line with which a service starts this command. The child inherits variables and directory. */
-    static List<String> words(Workbench service) {
+    static List<String> words(CommandContext service) {
         GlobalOptions options = service.options();
         List<String> words =
                 new ArrayList<>(List.of(service.installation().launcher().toString(), NAME));
@@ -33,14 +35,17 @@ public final class ScheduledBackupCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        GlobalOptions options = bench.options();
-        return new ScheduledJob(bench.engine(), System.in, bench.console().out())
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        GlobalOptions options = context.options();
+        return new ScheduledJob(context, System.in, context.console().out())
                 .run(
                         options.cluster(),
                         file -> ConfigurationReader.readAgain(
-                                        file, options.set(), System.getenv(), bench.workingDirectory())
-                                .configuration())
+                                file, options.set(), System.getenv(), context.workingDirectory()))
                 .thenReturn(ExitCode.DONE);
     }
 }

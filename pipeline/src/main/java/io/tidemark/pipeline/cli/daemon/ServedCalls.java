@@ -7,11 +7,8 @@ import io.tidemark.pipeline.cli.archive.HandParser;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
-import io.tidemark.pipeline.cli.command.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
@@ -21,6 +18,9 @@ import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.Service;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.event.Severity;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -117,7 +117,7 @@ final class ServedCalls implements CallHandler {
         }
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
-        return command.answered(now.site(), cluster, call.workingDirectory(), now.recoveries()::fetch)
+        return command.answered(now.context(), cluster, call.workingDirectory(), now.recoveries()::fetch)
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {

@@ -13,7 +13,9 @@ import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.schedule.ScheduledBackups;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.Service;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.event.EventLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import reactor.core.publisher.Mono;
  * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, and takes scheduled backups.
  */
 final class ServedWork implements DaemonWork {
-    private final Engine engine;
+    private final CommandContext daemon;
     private final FileNotes notes;
     private final HostMetrics metrics;
     private final Disposable looking;
@@ -38,8 +40,10 @@ final class ServedWork implements DaemonWork {
     private record Served(InForce<Service> service, ServedCalls calls) {}
 
     /** @param backup the command that takes a scheduled backup */
-    ServedWork(Kind kind, Engine engine, List<String> backup, EventLog events) {
-        this.engine = engine;
+    ServedWork(Kind kind, CommandContext daemon, List<String> backup) {
+        this.daemon = daemon;
+        Engine engine = daemon.engine();
+        EventLog events = daemon.events();
         this.notes = new FileNotes(events);
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
@@ -53,18 +57,18 @@ final class ServedWork implements DaemonWork {
 
     @Override
     public void configure(EffectiveConfiguration configuration) {
-        Service next = new Service(engine, configuration.configuration(), metrics.counting(notes));
-        metrics.watch(next.site());
+        Service next = new Service(daemon.with(configuration, Occasion.SERVICE, metrics.counting(notes)));
+        metrics.watch(next.context());
         if (port != null) {
             port.moveTo(configuration.configuration().daemon().metrics());
         }
         if (schedules != null) {
-            schedules.follow(next.site(), configuration.file());
+            schedules.follow(next.context(), configuration.file());
         }
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
-            served = new Served(first, new ServedCalls(first, notes, engine.files()));
+            served = new Served(first, new ServedCalls(first, notes, daemon.files()));
         } else {
             now.service().replace(next);
         }
@@ -93,6 +97,6 @@ final class ServedWork implements DaemonWork {
         Served now = served;
         return now == null
                 ? backups
-                : backups.and(Mono.fromRunnable(now.service()::dispose).subscribeOn(engine.files()));
+                : backups.and(Mono.fromRunnable(now.service()::dispose).subscribeOn(daemon.files()));
     }
 }

@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.extras;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.migration.Migration;
 import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.NewFile;
@@ -55,27 +57,31 @@ public final class ConfigImportCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromCallable(() -> {
                     Path file = out == null
                             ? USUAL
-                            : bench.workingDirectory().resolve(out).normalize();
+                            : context.workingDirectory().resolve(out).normalize();
                     String archivePush = RestoreCommandLine.word(
-                                    bench.installation().launcher().toString()) + " archive-push";
+                                    context.installation().launcher().toString()) + " archive-push";
                     MigrationResult migrated = new Migration(
-                                    file, bench.options().cluster(), archivePush)
+                                    file, context.options().cluster(), archivePush)
                             .of(
                                     files.stream()
-                                            .map(bench.workingDirectory()::resolve)
+                                            .map(context.workingDirectory()::resolve)
                                             .toList(),
                                     System.getenv());
                     if (out != null) {
                         NewFile.write(file, migrated.configuration());
                     }
-                    print(bench.console(), migrated, file, bench.options().cluster());
+                    print(context.console(), migrated, file, context.options().cluster());
                     return ExitCode.DONE;
                 })
-                .subscribeOn(bench.files());
+                .subscribeOn(context.files());
     }
 
     private void print(Console console, MigrationResult migrated, Path file, @Nullable String cluster) {

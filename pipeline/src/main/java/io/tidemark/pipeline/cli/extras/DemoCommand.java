@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.extras;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.demo.Demo;
 import io.tidemark.pipeline.extras.demo.Demo.Kind;
 import io.tidemark.pipeline.extras.demo.Demo.Leftovers;
@@ -32,17 +34,21 @@ public final class DemoCommand implements Verb {
     boolean tde;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return Mono.fromCallable(() -> {
                     Demo.run(
                             tde ? Kind.ENCRYPTED : Kind.PLAIN,
-                            bench.installation(),
+                            context.installation(),
                             keep ? Leftovers.KEEP : Leftovers.REMOVE,
-                            bench.clock(),
-                            bench.random(),
-                            bench.console().out()::println);
+                            context.clock(),
+                            context.random(),
+                            context.console().out()::println);
                     return ExitCode.DONE;
                 })
-                .subscribeOn(bench.files());
+                .subscribeOn(context.files());
     }
 }

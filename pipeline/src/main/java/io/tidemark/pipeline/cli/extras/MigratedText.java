@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.extras;
 
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.Remark;
 import java.io.PrintStream;

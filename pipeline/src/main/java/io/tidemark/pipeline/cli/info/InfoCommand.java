@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.info;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
@@ -12,12 +13,12 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.keys.KeysAuditJson;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -56,29 +57,33 @@ public final class InfoCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        List<RepositorySettings> repositories = bench.configuration().repositories(chosen);
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         String one = label;
         if (one == null) {
-            return all(bench, cluster, repositories);
+            return all(context, cluster, repositories);
         }
         if (!BackupLabel.isValid(one)) {
             throw new UsageError("no backup label: \"" + Printable.of(one) + "\"", "`tidemark info` lists them");
         }
-        return backup(bench, cluster, repositories, new BackupLabel(one));
+        return backup(context, cluster, repositories, new BackupLabel(one));
     }
 
-    private Mono<ExitCode> all(Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
+    private Mono<ExitCode> all(CommandContext context, ClusterSettings cluster, List<RepositorySettings> repositories) {
         return Flux.fromIterable(repositories)
-                .transform(inTurn(repository -> look(bench, cluster, repository), 1))
+                .transform(inTurn(repository -> look(context, cluster, repository), 1))
                 .collectList()
                 .map(looks -> {
                     InfoText text = new InfoText(cluster.name(), looks);
                     if (json) {
-                        looks.forEach(look -> bench.console().out().println(InfoJson.of(look, text)));
+                        looks.forEach(look -> context.console().out().println(InfoJson.of(look, text)));
                     } else {
-                        text.lines().forEach(bench.console().out()::println);
+                        text.lines().forEach(context.console().out()::println);
                     }
                     ExitCode worst = ExitCode.DONE;
                     for (Look look : looks) {
@@ -89,10 +94,10 @@ public final class InfoCommand implements Verb {
                 });
     }
 
-    private Mono<Look> look(Workbench bench, ClusterSettings cluster, RepositorySettings repository) {
+    private Mono<Look> look(CommandContext context, ClusterSettings cluster, RepositorySettings repository) {
         String location = repository.place().of(cluster.name());
         return Mono.usingWhen(
-                        bench.open(cluster, repository),
+                        context.open(cluster, repository),
                         opened -> new RepositoryInventory()
                                 .of(opened)
                                 .flatMap(info -> Mono.zip(
@@ -115,11 +120,14 @@ public final class InfoCommand implements Verb {
     }
 
     private Mono<ExitCode> backup(
-            Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories, BackupLabel wanted) {
+            CommandContext context,
+            ClusterSettings cluster,
+            List<RepositorySettings> repositories,
+            BackupLabel wanted) {
         return Flux.fromIterable(repositories)
                 .transform(inTurn(
                         repository -> Mono.usingWhen(
-                                bench.open(cluster, repository),
+                                context.open(cluster, repository),
                                 opened -> new RepositoryInventory()
                                         .backup(opened, wanted)
                                         .flatMap(detail -> Mono.zip(
@@ -129,7 +137,7 @@ public final class InfoCommand implements Verb {
                                                                 .defaultIfEmpty(List.of()),
                                                         lastCommit(opened, detail))
                                                 .doOnNext(both -> print(
-                                                        bench,
+                                                        context,
                                                         repository,
                                                         detail,
                                                         both.getT1(),
@@ -164,7 +172,7 @@ public final class InfoCommand implements Verb {
 
     /** @param keys the backup's system; empty if pg_tde's keys are not used */
     private void print(
-            Workbench bench,
+            CommandContext context,
             RepositorySettings repository,
             BackupDetail detail,
             List<AuditedSystem> keys,
@@ -172,12 +180,12 @@ public final class InfoCommand implements Verb {
         if (json) {
             JsonObject object = InfoJson.of(repository.name(), detail, lastCommit);
             keys.forEach(system -> KeysAuditJson.addTo(object, system, detail.label()));
-            bench.console().out().println(object);
+            context.console().out().println(object);
         } else {
             InfoText.lines(repository.name(), detail, lastCommit)
-                    .forEach(bench.console().out()::println);
+                    .forEach(context.console().out()::println);
             keys.forEach(system ->
-                    KeysAuditText.lines(system).forEach(bench.console().out()::println));
+                    KeysAuditText.lines(system).forEach(context.console().out()::println));
         }
     }
 

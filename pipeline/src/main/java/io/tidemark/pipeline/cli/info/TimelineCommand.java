@@ -1,19 +1,20 @@
 package io.tidemark.pipeline.cli.info;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.cli.command.Console;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
@@ -81,50 +82,54 @@ public final class TimelineCommand implements Verb {
     String system;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (json && html != null) {
             throw new UsageError("--json and --html: one of the two");
         }
         if (abandon != null) {
-            return decided(bench, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
+            return decided(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
         }
         if (undo || system != null) {
             throw new UsageError(
                     "--undo and --system-identifier need --abandon", "tidemark timeline --abandon 2 --undo");
         }
-        ClusterSettings cluster = bench.cluster();
-        return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .transform(inTurn(repository -> look(bench, cluster, repository), 1))
+        ClusterSettings cluster = context.cluster();
+        return Flux.fromIterable(context.configuration().repositories(chosen))
+                .transform(inTurn(repository -> look(context, cluster, repository), 1))
                 .collectList()
-                .flatMap(looks -> told(bench, looks.stream().map(Look::map).toList())
+                .flatMap(looks -> told(context, looks.stream().map(Look::map).toList())
                         .then(Mono.fromSupplier(() -> worst(looks))));
     }
 
-    private Mono<ExitCode> decided(Workbench bench, TimelineId timeline) {
+    private Mono<ExitCode> decided(CommandContext context, TimelineId timeline) {
         if (html != null) {
             throw new UsageError("--abandon and --html: one of the two");
         }
-        return new ExpireOperation(bench, bench.cluster())
+        return new ExpireOperation(context, context.cluster())
                 .decide(
-                        bench.configuration().repositories(chosen),
+                        context.configuration().repositories(chosen),
                         system == null
                                 ? null
                                 : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
                         timeline,
                         undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON)
-                .doOnNext(repository -> print(bench, repository, timeline))
+                .doOnNext(repository -> print(context, repository, timeline))
                 .then(Mono.just(ExitCode.DONE));
     }
 
-    private void print(Workbench bench, String repository, TimelineId timeline) {
+    private void print(CommandContext context, String repository, TimelineId timeline) {
         if (json) {
             JsonObject object = new JsonObject();
             object.addProperty("repository", repository);
             object.addProperty("timeline", timeline.number());
             object.addProperty("abandoned", !undo);
-            bench.console().out().println(object);
+            context.console().out().println(object);
         } else {
-            bench.console()
+            context.console()
                     .report(Console.Weight.GOOD)
                     .println("timeline " + timeline.number() + " in repository \"" + repository
                             + (undo ? "\" is not abandoned" : "\" is abandoned: restores pass it over"));
@@ -140,17 +145,17 @@ public final class TimelineCommand implements Verb {
         return worst;
     }
 
-    private Mono<Void> told(Workbench bench, List<RepositoryMap> maps) {
+    private Mono<Void> told(CommandContext context, List<RepositoryMap> maps) {
         String file = html;
         if (file == null) {
-            return Mono.fromRunnable(() -> print(bench, maps));
+            return Mono.fromRunnable(() -> print(context, maps));
         }
         String page = RecoveryPage.file(maps);
         if (file.equals("-")) {
-            return Mono.fromRunnable(() -> bench.console().out().print(page));
+            return Mono.fromRunnable(() -> context.console().out().print(page));
         }
-        Path target = OptionText.parsed("--html", file, bench.workingDirectory()::resolve);
-        return Mono.<Void>fromRunnable(() -> writePage(target, page)).subscribeOn(bench.files());
+        Path target = OptionText.parsed("--html", file, context.workingDirectory()::resolve);
+        return Mono.<Void>fromRunnable(() -> writePage(target, page)).subscribeOn(context.files());
     }
 
     /** Replaces the file as a whole, so that nobody sees half a page. The new file has the usual permissions. Blocks. */
@@ -174,27 +179,27 @@ public final class TimelineCommand implements Verb {
         }
     }
 
-    private void print(Workbench bench, List<RepositoryMap> maps) {
+    private void print(CommandContext context, List<RepositoryMap> maps) {
         for (int i = 0; i < maps.size(); i++) {
             if (json) {
-                bench.console().out().println(TimelineJson.of(maps.get(i)));
+                context.console().out().println(TimelineJson.of(maps.get(i)));
                 continue;
             }
             if (i > 0) {
-                bench.console().out().println();
+                context.console().out().println();
             }
-            TimelineText.lines(maps.get(i)).forEach(bench.console().out()::println);
+            TimelineText.lines(maps.get(i)).forEach(context.console().out()::println);
         }
     }
 
     /** @param failure null if the repository could be read */
     private record Look(RepositoryMap map, @Nullable Throwable failure) {}
 
-    private static Mono<Look> look(Workbench bench, ClusterSettings cluster, RepositorySettings repository) {
-        String command = command(bench, cluster);
+    private static Mono<Look> look(CommandContext context, ClusterSettings cluster, RepositorySettings repository) {
+        String command = command(context, cluster);
         return Mono.usingWhen(
-                        bench.open(cluster, repository),
-                        RecoveryMapReader.whole(bench.clock())::of,
+                        context.open(cluster, repository),
+                        RecoveryMapReader.whole(context.clock())::of,
                         opened -> Mono.fromRunnable(opened::close))
                 .map(map -> new Look(new RepositoryMap(cluster.name(), repository.name(), command, map, null), null))
                 .onErrorResume(failure -> Mono.just(new Look(
@@ -204,12 +209,12 @@ public final class TimelineCommand implements Verb {
     }
 
     /** Returns the command for the page's examples. It is as short as possible, because people read it. */
-    private static String command(Workbench bench, ClusterSettings cluster) {
-        String config = bench.options().config();
+    private static String command(CommandContext context, ClusterSettings cluster) {
+        String config = context.options().config();
         return "tidemark"
                 + (config == null
                         ? ""
-                        : " --config " + ShellWord.of(bench.workingDirectory().resolve(config)))
-                + (bench.configuration().clusters().size() == 1 ? "" : " --cluster " + ShellWord.of(cluster.name()));
+                        : " --config " + ShellWord.of(context.workingDirectory().resolve(config)))
+                + (context.configuration().clusters().size() == 1 ? "" : " --cluster " + ShellWord.of(cluster.name()));
     }
 }

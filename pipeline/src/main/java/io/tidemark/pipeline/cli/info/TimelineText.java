@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
 import io.tidemark.pipeline.inspect.timeline.LaneRow.Kind;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;

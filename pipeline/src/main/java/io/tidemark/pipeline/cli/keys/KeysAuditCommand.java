@@ -1,13 +1,14 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
@@ -50,32 +51,36 @@ final class KeysAuditCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Collection<ClusterSettings> clusters = clusters(bench);
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        Collection<ClusterSettings> clusters = clusters(context);
         KeyName said = key == null ? null : name(key);
-        ProgressLine progress = new ProgressLine("keys audit", bench.console(), bench.clock(), bench.cpu());
+        ProgressLine progress = new ProgressLine("keys audit", context.console(), context.clock(), context.cpu());
         return progress.shownDuring(Flux.fromIterable(clusters)
                         .transform(inTurn(cluster -> Flux.fromIterable(
-                                        bench.configuration().repositories(chosen))
-                                .transform(inTurn(repository -> look(bench, cluster, repository, progress), 1))))
+                                        context.configuration().repositories(chosen))
+                                .transform(inTurn(repository -> look(context, cluster, repository, progress), 1))))
                         .collectList())
                 .map(looks -> {
                     KeyName name = said == null ? null : said.lookedForIn(systems(looks));
                     if (json) {
-                        looks.forEach(look -> bench.console().out().println(KeysAuditJson.of(look, name)));
+                        looks.forEach(look -> context.console().out().println(KeysAuditJson.of(look, name)));
                     } else {
                         new KeysAuditText(looks, name)
                                 .lines()
-                                .forEach(bench.console().out()::println);
+                                .forEach(context.console().out()::println);
                     }
                     return code(looks, name);
                 });
     }
 
     /** To judge a key, all clusters are searched, because a clone may still use the key of its origin. */
-    private Collection<ClusterSettings> clusters(Workbench bench) {
-        Collection<ClusterSettings> all = bench.configuration().clusters().values();
-        return key == null || all.isEmpty() ? List.of(bench.cluster()) : all;
+    private Collection<ClusterSettings> clusters(CommandContext context) {
+        Collection<ClusterSettings> all = context.configuration().clusters().values();
+        return key == null || all.isEmpty() ? List.of(context.cluster()) : all;
     }
 
     private static List<AuditedSystem> systems(List<Look> looks) {
@@ -102,10 +107,10 @@ final class KeysAuditCommand implements Verb {
             @Nullable Throwable failure) {}
 
     private static Mono<Look> look(
-            Workbench bench, ClusterSettings cluster, RepositorySettings repository, ProgressLine progress) {
+            CommandContext context, ClusterSettings cluster, RepositorySettings repository, ProgressLine progress) {
         String location = repository.place().of(cluster.name());
         return Mono.usingWhen(
-                        bench.open(cluster, repository),
+                        context.open(cluster, repository),
                         opened -> new KeyAudit().of(opened, progress).collectList(),
                         opened -> Mono.fromRunnable(opened::close))
                 .map(systems -> new Look(repository, location, systems, null))

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;

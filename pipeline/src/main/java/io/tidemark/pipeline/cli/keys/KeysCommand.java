@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -27,10 +27,10 @@ public final class KeysCommand {
      * Creates the keys that {@code keys.recipients} names and that their servers do not have yet. Each one is reported on standard
      * error, because it exists from then on, even if the command fails later.
      */
-    public static Mono<Void> createMissingKeys(Workbench bench) {
-        return bench.keys()
+    public static Mono<Void> createMissingKeys(CommandContext context) {
+        return context.keys()
                 .create()
-                .doOnNext(made -> bench.console()
+                .doOnNext(made -> context.console()
                         .err()
                         .println("made " + Printable.of(made.key().described()) + " at provider \""
                                 + made.provider().name() + "\""))
@@ -38,10 +38,10 @@ public final class KeysCommand {
     }
 
     /** Returns all repositories of the cluster, required ones first. */
-    static List<KeyRoot> roots(Workbench bench, ClusterSettings cluster) {
-        return bench.configuration().repositories(List.of()).stream()
+    static List<KeyRoot> roots(CommandContext context, ClusterSettings cluster) {
+        return context.configuration().repositories(List.of()).stream()
                 .map(repository ->
-                        new KeyRoot(repository.name(), repository.requirement(), bench.store(cluster, repository)))
+                        new KeyRoot(repository.name(), repository.requirement(), context.store(cluster, repository)))
                 .toList();
     }
 }

@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
 import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
@@ -34,21 +36,25 @@ final class KeysPruneCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (yes && dryRun) {
             throw new UsageError("keys prune: either --yes or --dry-run");
         }
-        ClusterSettings cluster = bench.cluster();
-        List<KeyRoot> roots = KeysCommand.roots(bench, cluster);
-        KeysetPruning pruning = new KeysetPruning(bench.keysets(cluster));
+        ClusterSettings cluster = context.cluster();
+        List<KeyRoot> roots = KeysCommand.roots(context, cluster);
+        KeysetPruning pruning = new KeysetPruning(context.keysets(cluster));
         return (yes ? pruning.run(roots) : pruning.plan(roots)).map(pruned -> {
             if (json) {
-                bench.console().out().println(json(pruned));
+                context.console().out().println(json(pruned));
             } else {
                 print(
                         yes
-                                ? bench.console().report(Weight.GOOD)
-                                : bench.console().out(),
+                                ? context.console().report(Weight.GOOD)
+                                : context.console().out(),
                         pruned);
             }
             if (!yes && !dryRun && !pruned.deletions().isEmpty()) {

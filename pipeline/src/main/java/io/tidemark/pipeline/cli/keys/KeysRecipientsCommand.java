@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonArray;
@@ -8,10 +9,10 @@ import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.GenerationStatus;
@@ -53,34 +54,38 @@ final class KeysRecipientsCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (withoutRecoveryKey && !apply) {
             throw new UsageError("--without-recovery-key: only with --apply");
         }
-        return apply ? applied(bench) : shown(bench);
+        return apply ? applied(context) : shown(context);
     }
 
-    private Mono<ExitCode> applied(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        return bench.keys()
+    private Mono<ExitCode> applied(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        return context.keys()
                 .recipients()
-                .map(recipients -> new GenerationMaker(recipients, bench.clock(), bench.cpu()))
-                .flatMap(maker -> new KeysetRotation(bench.keysets(cluster), maker)
+                .map(recipients -> new GenerationMaker(recipients, context.clock(), context.cpu()))
+                .flatMap(maker -> new KeysetRotation(context.keysets(cluster), maker)
                         .changeRecipients(
-                                KeysCommand.roots(bench, cluster),
+                                KeysCommand.roots(context, cluster),
                                 withoutRecoveryKey ? RecoveryKey.WAIVED : RecoveryKey.REQUIRED))
-                .map(report -> RotationText.tell(bench.console(), json, report));
+                .map(report -> RotationText.tell(context.console(), json, report));
     }
 
-    private Mono<ExitCode> shown(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        return bench.keys()
+    private Mono<ExitCode> shown(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        return context.keys()
                 .recipients()
                 .map(RecipientStandings::new)
-                .flatMapMany(standings -> new KeysetStatus(bench.keysets(cluster))
-                        .of(KeysCommand.roots(bench, cluster))
+                .flatMapMany(standings -> new KeysetStatus(context.keysets(cluster))
+                        .of(KeysCommand.roots(context, cluster))
                         .transform(inTurn(
-                                root -> standings.among(used(root)).map(found -> told(bench, root, found)), 1)))
+                                root -> standings.among(used(root)).map(found -> told(context, root, found)), 1)))
                 .reduce(ExitCode.DONE, ExitCode::first);
     }
 
@@ -93,11 +98,11 @@ final class KeysRecipientsCommand implements Verb {
                 .toList();
     }
 
-    private ExitCode told(Workbench bench, KeysetStatus.Root root, List<RecipientStandings.Standing> standings) {
+    private ExitCode told(CommandContext context, KeysetStatus.Root root, List<RecipientStandings.Standing> standings) {
         if (json) {
-            bench.console().out().println(json(root, standings));
+            context.console().out().println(json(root, standings));
         } else {
-            print(bench.console().out(), root, standings);
+            print(context.console().out(), root, standings);
         }
         Throwable failure = root.failure();
         ExitCode worst = failure == null ? ExitCode.DONE : ExitCode.of(failure);

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import java.io.PrintStream;
@@ -42,21 +44,25 @@ final class KeysRecoveryKeyCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         Path given = out;
         if (given == null) {
             throw new UsageError("keys recovery-key needs --out FILE");
         }
-        Path file = bench.workingDirectory().resolve(given).normalize();
+        Path file = context.workingDirectory().resolve(given).normalize();
         return Mono.using(
                         this::secret,
-                        secret -> new RecoveryKeyPair(bench.random(), bench.files())
+                        secret -> new RecoveryKeyPair(context.random(), context.files())
                                 .make(file, passphrase == null ? null : secret),
                         secret -> Arrays.fill(secret, '\0'))
                 // The passphrase may be in a file.
-                .subscribeOn(bench.files())
+                .subscribeOn(context.files())
                 .map(made -> {
-                    print(bench.console().out(), made);
+                    print(context.console().out(), made);
                     return ExitCode.DONE;
                 });
     }

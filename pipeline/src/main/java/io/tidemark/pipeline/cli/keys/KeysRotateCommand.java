@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
 import io.tidemark.pipeline.maintenance.keyset.KeysetRotation;
@@ -33,15 +35,20 @@ final class KeysRotateCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        return (createKeys ? KeysCommand.createMissingKeys(bench) : Mono.empty())
-                .then(Mono.defer(() -> bench.keys().recipients()))
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        return (createKeys ? KeysCommand.createMissingKeys(context) : Mono.empty())
+                .then(Mono.defer(() -> context.keys().recipients()))
                 .flatMap(recipients -> new KeysetRotation(
-                                bench.keysets(cluster), new GenerationMaker(recipients, bench.clock(), bench.cpu()))
+                                context.keysets(cluster),
+                                new GenerationMaker(recipients, context.clock(), context.cpu()))
                         .run(
-                                KeysCommand.roots(bench, cluster),
+                                KeysCommand.roots(context, cluster),
                                 withoutRecoveryKey ? RecoveryKey.WAIVED : RecoveryKey.REQUIRED))
-                .map(report -> RotationText.tell(bench.console(), json, report));
+                .map(report -> RotationText.tell(context.console(), json, report));
     }
 }

@@ -1,15 +1,17 @@
 package io.tidemark.pipeline.cli.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
@@ -32,10 +34,14 @@ public final class KeysStatusCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        return new KeysetStatus(bench.keysets(cluster))
-                .of(KeysCommand.roots(bench, cluster))
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        return new KeysetStatus(context.keysets(cluster))
+                .of(KeysCommand.roots(context, cluster))
                 .collectList()
                 .map(roots -> {
                     ExitCode worst = ExitCode.DONE;
@@ -45,9 +51,9 @@ public final class KeysStatusCommand implements Verb {
                             .orElse(0);
                     for (KeysetStatus.Root root : roots) {
                         if (json) {
-                            bench.console().out().println(json(root));
+                            context.console().out().println(json(root));
                         } else {
-                            print(bench.console().out(), root, newest);
+                            print(context.console().out(), root, newest);
                         }
                         worst = ExitCode.first(worst, code(root, newest));
                     }

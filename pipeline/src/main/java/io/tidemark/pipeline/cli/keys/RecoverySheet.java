@@ -9,7 +9,7 @@ import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.UtcTime;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import java.util.ArrayList;
 import java.util.List;

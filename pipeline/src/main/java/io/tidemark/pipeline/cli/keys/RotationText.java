@@ -2,10 +2,10 @@ package io.tidemark.pipeline.cli.keys;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.io.PrintStream;
 import java.util.Locale;

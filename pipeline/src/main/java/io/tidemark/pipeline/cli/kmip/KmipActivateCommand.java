@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
@@ -33,9 +35,13 @@ final class KmipActivateCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         Choice choice = key.choice("kmip activate");
-        KmipService service = server.service(bench);
+        KmipService service = server.service(context);
         KeyLookup lookup = new KeyLookup(service);
         KmipChangeText text = new KmipChangeText(
                 service,
@@ -43,11 +49,11 @@ final class KmipActivateCommand implements Verb {
                 List.of("the server can then encrypt and decrypt with it; pg_tde goes on as before"));
         return lookup.one(choice).flatMap(entry -> {
             if (dryRun) {
-                text.plan(bench.console(), json, entry);
+                text.plan(context.console(), json, entry);
                 return Mono.just(ExitCode.DONE);
             }
             return new KeyLifecycle(service, lookup).activate(entry).map(changed -> {
-                text.outcome(bench.console(), json, changed);
+                text.outcome(context.console(), json, changed);
                 return ExitCode.DONE;
             });
         });

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.kmip;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console;
-import io.tidemark.pipeline.cli.command.Console.Weight;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle.Changed;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipService;

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyCreation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
@@ -34,16 +36,20 @@ final class KmipCreateCommand implements Verb {
     int length = LONG_BITS;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (!algorithm.toLowerCase(Locale.ROOT).equals("aes")) {
             throw new UsageError("--algorithm: expected aes");
         }
         if (length != SHORT_BITS && length != LONG_BITS) {
             throw new UsageError("--length: expected 128 or 256, the lengths that pg_tde and Tidemark use");
         }
-        KmipService service = made.server.service(bench);
-        return new KeyCreation(service, new KeyLookup(service), bench.files())
+        KmipService service = made.server.service(context);
+        return new KeyCreation(service, new KeyLookup(service), context.files())
                 .create(made.name(), length, made.then(), made.mode())
-                .map(key -> made.tell(bench, service, key));
+                .map(key -> made.tell(context, service, key));
     }
 }

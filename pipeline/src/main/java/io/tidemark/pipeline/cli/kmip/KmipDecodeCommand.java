@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.DecodedMessage;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.BufferedInputStream;
@@ -56,11 +58,15 @@ final class KmipDecodeCommand implements Verb {
     InputStream input = new FileInputStream(FileDescriptor.in);
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return Mono.fromCallable(() -> DecodedMessage.of(input(bench.workingDirectory())))
-                .subscribeOn(bench.files())
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        return Mono.fromCallable(() -> DecodedMessage.of(input(context.workingDirectory())))
+                .subscribeOn(context.files())
                 .map(decoded -> {
-                    print(bench.console().out(), decoded);
+                    print(context.console().out(), decoded);
                     return ExitCode.DONE;
                 });
     }

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
@@ -42,21 +44,25 @@ final class KmipDestroyCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         plan.require("kmip destroy");
         Choice choice = key.choice("kmip destroy");
-        KmipService service = server.service(bench);
+        KmipService service = server.service(context);
         KeyLookup lookup = new KeyLookup(service);
         KmipChangeText text = new KmipChangeText(service, "destroyed", CONSEQUENCES);
         KeyLifecycle change = new KeyLifecycle(service, lookup);
-        Mono<Entry> chosen = lookup.one(choice).flatMap(entry -> plan.spared(change, bench, entry, "kmip destroy"));
+        Mono<Entry> chosen = lookup.one(choice).flatMap(entry -> plan.spared(change, context, entry, "kmip destroy"));
         return chosen.flatMap(entry -> {
             if (!plan.yes) {
-                text.plan(bench.console(), json, entry);
+                text.plan(context.console(), json, entry);
                 return Mono.fromCallable(() -> plan.asked("kmip destroy"));
             }
             return change.destroy(entry).map(changed -> {
-                text.outcome(bench.console(), json, changed);
+                text.outcome(context.console(), json, changed);
                 return ExitCode.DONE;
             });
         });

@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyFetch;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.Shown;
@@ -40,17 +40,17 @@ final class KmipFetchText {
     @Option(names = "--json", description = "Report as one JSON object; never with the key's bytes.")
     boolean json;
 
-    Mono<ExitCode> run(Workbench bench, String command, How how) {
+    Mono<ExitCode> run(CommandContext context, String command, How how) {
         KeyLookup.Choice choice = key.choice(command);
-        Path file = file(bench.workingDirectory());
-        KmipService service = server.service(bench);
-        return new KeyFetch(service, new KeyLookup(service), bench.clock(), bench.files())
+        Path file = file(context.workingDirectory());
+        KmipService service = server.service(context);
+        return new KeyFetch(service, new KeyLookup(service), context.clock(), context.files())
                 .fetch(choice, how, file)
                 .map(shown -> {
                     if (json) {
-                        bench.console().out().println(json(service, shown));
+                        context.console().out().println(json(service, shown));
                     } else {
-                        print(bench.console().out(), shown);
+                        print(context.console().out(), shown);
                     }
                     return ExitCode.DONE;
                 });

@@ -6,7 +6,7 @@ import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.message.ProtocolVersion;
 import io.tidemark.kmip.message.operation.Query;
 import io.tidemark.kmip.tls.CertificateFacts;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Found;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
 import java.io.PrintStream;

@@ -1,13 +1,15 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Criteria;
@@ -63,7 +65,11 @@ final class KmipLocateCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         if (most < 1 || most > MOST) {
             throw new UsageError("--max: expected 1 to " + MOST);
         }
@@ -72,12 +78,12 @@ final class KmipLocateCommand implements Verb {
                 state == null ? null : KmipWords.parse("--state", State.values(), state),
                 type == null ? null : KmipWords.parse("--type", ObjectType.values(), type),
                 most);
-        KmipService service = server.service(bench);
+        KmipService service = server.service(context);
         return new KeyLookup(service).locate(criteria).map(hits -> {
             if (json) {
-                bench.console().out().println(json(service, hits));
+                context.console().out().println(json(service, hits));
             } else {
-                print(bench.console().out(), hits);
+                print(context.console().out(), hits);
             }
             return name != null && hits.entries().isEmpty() ? ExitCode.KEYS : ExitCode.DONE;
         });

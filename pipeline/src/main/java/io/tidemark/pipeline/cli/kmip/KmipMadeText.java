@@ -3,8 +3,8 @@ package io.tidemark.pipeline.cli.kmip;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Made;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Mode;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Then;
@@ -53,11 +53,11 @@ final class KmipMadeText {
         return dryRun ? Mode.PLAN : Mode.RUN;
     }
 
-    ExitCode tell(Workbench bench, KmipService service, Made made) {
+    ExitCode tell(CommandContext context, KmipService service, Made made) {
         if (json) {
-            bench.console().out().println(json(service, made));
+            context.console().out().println(json(service, made));
         } else {
-            print(bench.console().out(), service, made);
+            print(context.console().out(), service, made);
         }
         return made.twins().isEmpty() ? ExitCode.DONE : ExitCode.KEYS;
     }

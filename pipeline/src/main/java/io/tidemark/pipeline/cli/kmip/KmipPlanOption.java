@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.kmip;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
@@ -23,8 +23,8 @@ final class KmipPlanOption {
     boolean unused;
 
     /** Returns the key, unless a keyset needs it or may need it. */
-    Mono<Entry> spared(KeyLifecycle change, Workbench bench, Entry key, String command) {
-        return change.requireNoRecipient(bench.configuration().keys(), bench::kmip, key, command)
+    Mono<Entry> spared(KeyLifecycle change, CommandContext context, Entry key, String command) {
+        return change.requireNoRecipient(context.configuration().keys(), context::kmip, key, command)
                 .then(Mono.defer(() -> unused ? Mono.empty() : change.requireNotLeftOver(key, command)))
                 .thenReturn(key);
     }

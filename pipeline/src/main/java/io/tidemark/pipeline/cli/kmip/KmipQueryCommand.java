@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
 import java.time.Instant;
@@ -33,13 +35,17 @@ final class KmipQueryCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return new ServerDiagnosis(server.service(bench)).hosts().reduce(ExitCode.DONE, (worst, host) -> {
-            Instant now = bench.clock().instant();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        return new ServerDiagnosis(server.service(context)).hosts().reduce(ExitCode.DONE, (worst, host) -> {
+            Instant now = context.clock().instant();
             if (json) {
-                bench.console().out().println(KmipHostJson.of(host, now));
+                context.console().out().println(KmipHostJson.of(host, now));
             } else {
-                new KmipHostText(host, now).print(bench.console().out(), detail);
+                new KmipHostText(host, now).print(context.console().out(), detail);
             }
             return ExitCode.first(worst, code(host, now));
         });

@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.kmip.KeyCreation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
@@ -36,21 +38,25 @@ final class KmipRegisterCommand implements Verb {
     Path keyFile;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         Path given = keyFile;
         if (given == null) {
             throw new UsageError("kmip register needs --key-file FILE");
         }
-        KmipService service = made.server.service(bench);
-        Path file = bench.workingDirectory().resolve(given).normalize();
-        KeyCreation making = new KeyCreation(service, new KeyLookup(service), bench.files());
+        KmipService service = made.server.service(context);
+        Path file = context.workingDirectory().resolve(given).normalize();
+        KeyCreation making = new KeyCreation(service, new KeyLookup(service), context.files());
         return making.isOfDigits(file)
                 .filter(digits -> digits)
-                .doOnNext(digits -> bench.console()
+                .doOnNext(digits -> context.console()
                         .err()
                         .println("tidemark: warning: key file " + Printable.of(file.toString()) + " "
                                 + KeyFile.OF_DIGITS))
                 .then(making.register(made.name(), file, made.then(), made.mode()))
-                .map(key -> made.tell(bench, service, key));
+                .map(key -> made.tell(context, service, key));
     }
 }

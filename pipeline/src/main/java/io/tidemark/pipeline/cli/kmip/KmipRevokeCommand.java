@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.kmip.message.operation.Revoke;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
@@ -52,22 +54,26 @@ final class KmipRevokeCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         plan.require("kmip revoke");
         Choice choice = key.choice("kmip revoke");
         Revoke.Reason why = KmipWords.parse("--reason", Revoke.Reason.values(), reason == null ? "" : reason);
-        KmipService service = server.service(bench);
+        KmipService service = server.service(context);
         KeyLookup lookup = new KeyLookup(service);
         KmipChangeText text = new KmipChangeText(service, "revoked", consequences(why));
         KeyLifecycle change = new KeyLifecycle(service, lookup);
-        Mono<Entry> chosen = lookup.one(choice).flatMap(entry -> plan.spared(change, bench, entry, "kmip revoke"));
+        Mono<Entry> chosen = lookup.one(choice).flatMap(entry -> plan.spared(change, context, entry, "kmip revoke"));
         return chosen.flatMap(entry -> {
             if (!plan.yes) {
-                text.plan(bench.console(), json, entry);
+                text.plan(context.console(), json, entry);
                 return Mono.fromCallable(() -> plan.asked("kmip revoke"));
             }
             return change.revoke(entry, why, message).map(changed -> {
-                text.outcome(bench.console(), json, changed);
+                text.outcome(context.console(), json, changed);
                 return ExitCode.DONE;
             });
         });

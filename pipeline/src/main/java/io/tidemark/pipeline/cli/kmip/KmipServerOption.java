@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
@@ -19,9 +19,9 @@ final class KmipServerOption {
     @Nullable
     String provider;
 
-    KmipService service(Workbench bench) {
+    KmipService service(CommandContext context) {
         List<KeyProviderSettings> all =
-                List.copyOf(bench.configuration().keys().providers().values());
+                List.copyOf(context.configuration().keys().providers().values());
         List<KeyProviderSettings.InKmip> those = all.stream()
                 .filter(KeyProviderSettings.InKmip.class::isInstance)
                 .map(KeyProviderSettings.InKmip.class::cast)
@@ -29,7 +29,7 @@ final class KmipServerOption {
                 .toList();
         return switch (those.size()) {
             case 0 -> throw none(all);
-            case 1 -> bench.kmip(those.get(0));
+            case 1 -> context.kmip(those.get(0));
             default ->
                 throw new UsageError(
                         "several key services are configured: "

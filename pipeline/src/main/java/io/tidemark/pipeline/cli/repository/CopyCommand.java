@@ -1,17 +1,19 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.cli.text.TrafficJson;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.CopyOperation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
@@ -69,22 +71,26 @@ public final class CopyCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Share share = shard == null ? Share.WHOLE : share(shard);
-        ClusterSettings cluster = bench.cluster();
-        RepositorySettings target =
-                bench.configuration().repositories(List.of(to)).get(0);
-        List<RepositorySettings> sources = sources(bench, target);
-        CopyOperation.Request request = new CopyOperation.Request(target, sources, share);
-        ProgressLine progress = new ProgressLine("copy", bench.console(), bench.clock(), bench.cpu());
-        return new CopyOperation(bench, cluster)
-                .opened(request, copy -> dryRun ? copy.plan() : progress.shownDuring(copy.run(progress)))
-                .map(report -> told(bench, report));
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
     }
 
-    private List<RepositorySettings> sources(Workbench bench, RepositorySettings target) {
+    private Mono<ExitCode> work(CommandContext context) {
+        Share share = shard == null ? Share.WHOLE : share(shard);
+        ClusterSettings cluster = context.cluster();
+        RepositorySettings target =
+                context.configuration().repositories(List.of(to)).get(0);
+        List<RepositorySettings> sources = sources(context, target);
+        CopyOperation.Request request = new CopyOperation.Request(target, sources, share);
+        ProgressLine progress = new ProgressLine("copy", context.console(), context.clock(), context.cpu());
+        return new CopyOperation(context, cluster)
+                .opened(request, copy -> dryRun ? copy.plan() : progress.shownDuring(copy.run(progress)))
+                .map(report -> told(context, report));
+    }
+
+    private List<RepositorySettings> sources(CommandContext context, RepositorySettings target) {
         List<String> asked = from == null ? List.of() : List.of(from);
-        List<RepositorySettings> sources = bench.configuration().repositories(asked).stream()
+        List<RepositorySettings> sources = context.configuration().repositories(asked).stream()
                 .filter(repository -> !repository.name().equals(target.name()))
                 .toList();
         if (sources.isEmpty()) {
@@ -108,15 +114,15 @@ public final class CopyCommand implements Verb {
         throw new UsageError("--shard '" + Printable.of(text) + "', expected such as 2/4");
     }
 
-    private ExitCode told(Workbench bench, CopyReport report) {
+    private ExitCode told(CommandContext context, CopyReport report) {
         if (json) {
             JsonObject object = json(report);
-            object.add("requests", TrafficJson.of(bench.traffic()));
-            bench.console().out().println(object);
+            object.add("requests", TrafficJson.of(context.traffic()));
+            context.console().out().println(object);
         } else {
             PrintStream lines = dryRun
-                    ? bench.console().out()
-                    : bench.console().report(report.problemCount() > 0 ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+                    ? context.console().out()
+                    : context.console().report(report.problemCount() > 0 ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text(report).forEach(lines::println);
         }
         if (report.problemCount() > 0) {

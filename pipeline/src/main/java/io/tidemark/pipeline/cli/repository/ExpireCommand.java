@@ -1,13 +1,15 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -73,18 +75,22 @@ public final class ExpireCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         List<String> labels =
                 Stream.of(undo, hold, release).filter(Objects::nonNull).toList();
         if (labels.size() > 1 || dryRun && !labels.isEmpty()) {
             throw new UsageError("--dry-run, --undo, --hold and --release exclude each other");
         }
-        ExpireOperation expire = new ExpireOperation(bench, bench.cluster());
-        List<RepositorySettings> repositories = bench.configuration().repositories(chosen);
+        ExpireOperation expire = new ExpireOperation(context, context.cluster());
+        List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         if (!labels.isEmpty()) {
             BackupLabel label = label(labels.get(0));
             return held(
-                    bench,
+                    context,
                     release == null ? expire.hold(repositories, label) : expire.release(repositories, label),
                     label);
         }
@@ -92,23 +98,23 @@ public final class ExpireCommand implements Verb {
                 .filter(repository -> expire.isSet(repository.name()))
                 .toList();
         if (ruled.isEmpty()) {
-            bench.console()
+            context.console()
                     .err()
-                    .println("cluster " + bench.cluster().name()
+                    .println("cluster " + context.cluster().name()
                             + " has no rule that says what is kept, so nothing is deleted\nHINT: set cluster."
-                            + bench.cluster().name() + ".retention.keep-last, keep-daily, … or window");
+                            + context.cluster().name() + ".retention.keep-last, keep-daily, … or window");
             return Mono.just(ExitCode.DONE);
         }
         Expiry.Mode mode = dryRun ? Expiry.Mode.DRY_RUN : Expiry.Mode.EXPIRE;
         repositories.stream()
                 .filter(repository -> !ruled.contains(repository))
-                .forEach(repository -> bench.console()
+                .forEach(repository -> context.console()
                         .remark("no rule applies to repository \"" + repository.name()
                                 + "\", so nothing is deleted there"));
         return expire.run(ruled, mode)
                 .doOnNext(report -> print(
-                        dryRun ? bench.console().out() : bench.console().report(weight(report)),
-                        bench,
+                        dryRun ? context.console().out() : context.console().report(weight(report)),
+                        context,
                         ExpireText.json(report, mode),
                         ExpireText.lines(report, mode)))
                 .collectList()
@@ -126,14 +132,14 @@ public final class ExpireCommand implements Verb {
         return new BackupLabel(text);
     }
 
-    private Mono<ExitCode> held(Workbench bench, Flux<HoldReport> holding, BackupLabel label) {
+    private Mono<ExitCode> held(CommandContext context, Flux<HoldReport> holding, BackupLabel label) {
         return holding.doOnNext(report -> print(
-                        bench.console()
+                        context.console()
                                 .report(
                                         (!report.missing().isEmpty() || report.standing() == Standing.REMOVED)
                                                 ? Weight.NEEDS_A_PERSON
                                                 : Weight.GOOD),
-                        bench,
+                        context,
                         ExpireText.json(report),
                         ExpireText.lines(report)))
                 .collectList()
@@ -180,9 +186,9 @@ public final class ExpireCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private void print(PrintStream lines, Workbench bench, JsonObject object, List<String> text) {
+    private void print(PrintStream lines, CommandContext context, JsonObject object, List<String> text) {
         if (json) {
-            bench.console().out().println(object);
+            context.console().out().println(object);
         } else {
             text.forEach(lines::println);
         }

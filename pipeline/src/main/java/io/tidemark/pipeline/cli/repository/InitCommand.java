@@ -1,19 +1,20 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationMaker;
@@ -76,17 +77,21 @@ public final class InitCommand implements Verb {
     boolean dryRun;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
-        List<RepositorySettings> repositories = bench.configuration().repositories(List.of());
-        return Mono.<Void>fromRunnable(() -> requirePlaces(bench, cluster, repositories))
-                .subscribeOn(bench.files())
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
+        List<RepositorySettings> repositories = context.configuration().repositories(List.of());
+        return Mono.<Void>fromRunnable(() -> requirePlaces(context, cluster, repositories))
+                .subscribeOn(context.files())
                 .then(Mono.defer(
-                        () -> dryRun ? plan(bench, cluster, repositories) : make(bench, cluster, repositories)));
+                        () -> dryRun ? plan(context, cluster, repositories) : make(context, cluster, repositories)));
     }
 
     /** Refuses an empty directory whose file system is probably not mounted. */
-    private void requirePlaces(Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
+    private void requirePlaces(CommandContext context, ClusterSettings cluster, List<RepositorySettings> repositories) {
         for (RepositorySettings repository : repositories) {
             if (newRoot
                     || !(repository.place() instanceof RepositoryPlace.Directory place)
@@ -94,8 +99,8 @@ public final class InitCommand implements Verb {
                 continue;
             }
             MountPoints.ofThisHost().requireMounted(repository.name(), place.directory());
-            String location = bench.store(cluster, repository).location();
-            if (bench.keys().memory(bench.events()).hasUsed(location)) {
+            String location = context.store(cluster, repository).location();
+            if (context.keys().memory(context.events()).hasUsed(location)) {
                 throw new RefusedForSafety(
                         "this host has used repository \"" + repository.name() + "\" (" + location
                                 + ") before, and no repository is there now",
@@ -104,45 +109,46 @@ public final class InitCommand implements Verb {
         }
     }
 
-    private Mono<ExitCode> make(Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
-        KeysetAccess access = bench.keysets(cluster);
+    private Mono<ExitCode> make(
+            CommandContext context, ClusterSettings cluster, List<RepositorySettings> repositories) {
+        KeysetAccess access = context.keysets(cluster);
         List<InitTarget> targets = repositories.stream()
-                .map(repository ->
-                        new InitTarget(repository.name(), repository.requirement(), bench.newRoot(cluster, repository)))
+                .map(repository -> new InitTarget(
+                        repository.name(), repository.requirement(), context.newRoot(cluster, repository)))
                 .toList();
-        return (createKeys ? KeysCommand.createMissingKeys(bench) : Mono.empty())
-                .then(Mono.defer(() -> warnOfWeakKeyFiles(bench)))
-                .then(Mono.zip(bench.keys().recipients(), system(bench, cluster)))
+        return (createKeys ? KeysCommand.createMissingKeys(context) : Mono.empty())
+                .then(Mono.defer(() -> warnOfWeakKeyFiles(context)))
+                .then(Mono.zip(context.keys().recipients(), system(context, cluster)))
                 .flatMap(known -> new Initialise(
                                 cluster.name(),
                                 access,
-                                bench.repositories(cluster),
-                                new GenerationMaker(known.getT1(), bench.clock(), bench.cpu()),
+                                context.repositories(cluster),
+                                new GenerationMaker(known.getT1(), context.clock(), context.cpu()),
                                 new InitAdmission(
                                         known.getT2().orElse(null),
                                         newSystem ? InitAdmission.Mode.ADMIT : InitAdmission.Mode.REFUSE,
-                                        bench.clock(),
+                                        context.clock(),
                                         ProductVersion.text(),
-                                        bench.cpu()),
-                                bench.clock(),
-                                bench.random())
+                                        context.cpu()),
+                                context.clock(),
+                                context.random())
                         .run(targets, withoutRecoveryKey ? RecoveryKey.WAIVED : RecoveryKey.REQUIRED))
                 .map(report -> {
-                    print(bench, report);
+                    print(context, report);
                     return ExitCode.DONE;
                 });
     }
 
     /** Warns of a key file that is weaker than its owner thinks, because before a repository exists the key is easy to change. */
-    private static Mono<Void> warnOfWeakKeyFiles(Workbench bench) {
-        return Flux.fromIterable(bench.keys().wanted())
+    private static Mono<Void> warnOfWeakKeyFiles(CommandContext context) {
+        return Flux.fromIterable(context.keys().wanted())
                 .filter(wanted -> wanted.provider() instanceof FileKeyProvider)
                 .transform(inTurn(wanted -> Mono.usingWhen(
                                 wanted.provider().fetch(wanted.key()),
                                 key -> Mono.just(KeyFile.isOfDigits(key.bytes())),
                                 key -> Mono.fromRunnable(key::close))
                         .filter(digits -> digits)
-                        .doOnNext(digits -> bench.console()
+                        .doOnNext(digits -> context.console()
                                 .err()
                                 .println("tidemark: warning: the key file of provider \""
                                         + wanted.provider().name() + "\" " + KeyFile.OF_DIGITS))
@@ -151,18 +157,18 @@ public final class InitCommand implements Verb {
                 .then();
     }
 
-    private void print(Workbench bench, InitReport report) {
+    private void print(CommandContext context, InitReport report) {
         if (json) {
-            bench.console().out().println(RecoverySheet.json(report));
+            context.console().out().println(RecoverySheet.json(report));
         } else {
-            RecoverySheet.lines(report).forEach(bench.console().out()::println);
+            RecoverySheet.lines(report).forEach(context.console().out()::println);
         }
     }
 
     private static Mono<ExitCode> plan(
-            Workbench bench, ClusterSettings cluster, List<RepositorySettings> repositories) {
+            CommandContext context, ClusterSettings cluster, List<RepositorySettings> repositories) {
         return Flux.fromIterable(repositories)
-                .transform(inTurn(repository -> bench.open(cluster, repository)
+                .transform(inTurn(repository -> context.open(cluster, repository)
                         .map(opened -> {
                             int generation = opened.keyring().generation();
                             opened.close();
@@ -173,16 +179,16 @@ public final class InitCommand implements Verb {
                                 failure -> Mono.just("would be made or completed: " + failure.getMessage()))
                         .map(text -> "repository \"" + repository.name() + "\" ("
                                 + repository.place().of(cluster.name()) + ") " + text)))
-                .doOnNext(line -> bench.console().out().println(Printable.of(line)))
+                .doOnNext(line -> context.console().out().println(Printable.of(line)))
                 .then(Mono.just(ExitCode.DONE));
     }
 
     /** Returns the system identifier of the data directory. Empty if none is configured, or initdb has not run yet. */
-    private static Mono<Optional<SystemIdentifier>> system(Workbench bench, ClusterSettings cluster) {
+    private static Mono<Optional<SystemIdentifier>> system(CommandContext context, ClusterSettings cluster) {
         Path dataDirectory = cluster.dataDirectory();
         return dataDirectory == null
                 ? Mono.just(Optional.empty())
                 : Mono.fromCallable(() -> DataDirectorySystem.read(dataDirectory))
-                        .subscribeOn(bench.files());
+                        .subscribeOn(context.files());
     }
 }

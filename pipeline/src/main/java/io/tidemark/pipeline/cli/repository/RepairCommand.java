@@ -1,19 +1,20 @@
 package io.tidemark.pipeline.cli.repository;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.Amounts;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -68,27 +69,31 @@ public final class RepairCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         Duration age = age(olderThan);
-        ClusterSettings cluster = bench.cluster();
-        Compress compress = new Compress(bench.configuration().compression().level(), bench.cpu());
+        ClusterSettings cluster = context.cluster();
+        Compress compress = new Compress(context.configuration().compression().level(), context.cpu());
         String tool = "tidemark " + ProductVersion.text();
         Repair.Mode mode = dryRun ? Repair.Mode.DRY_RUN : Repair.Mode.REMOVE;
-        Repair repair = new Repair(compress, tool, bench.clock(), mode);
+        Repair repair = new Repair(compress, tool, context.clock(), mode);
         ConvertedWal converted = new ConvertedWal(
-                bench.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
                 compress,
                 tool,
-                bench.clock(),
-                bench.events(),
+                context.clock(),
+                context.events(),
                 mode);
         // Extend the locks first. Reading WAL takes long and may fail.
         Function<Repository, Mono<Done>> all = opened -> repair.run(opened, age)
-                .zipWhen(report -> locks(bench, opened), Done::new)
+                .zipWhen(report -> locks(context, opened), Done::new)
                 .zipWhen(done -> converted.run(opened), Done::and);
-        return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .transform(inTurn(settings -> repaired(bench, cluster, settings, all), 1))
-                .doOnNext(done -> print(bench, done))
+        return Flux.fromIterable(context.configuration().repositories(chosen))
+                .transform(inTurn(settings -> repaired(context, cluster, settings, all), 1))
+                .doOnNext(done -> print(context, done))
                 .reduce(
                         0L,
                         (refused, done) -> refused
@@ -104,17 +109,17 @@ public final class RepairCommand implements Verb {
     }
 
     private static Mono<Done> repaired(
-            Workbench bench,
+            CommandContext context,
             ClusterSettings cluster,
             RepositorySettings settings,
             Function<Repository, Mono<Done>> all) {
-        return Mono.usingWhen(bench.open(cluster, settings), all, opened -> Mono.fromRunnable(opened::close));
+        return Mono.usingWhen(context.open(cluster, settings), all, opened -> Mono.fromRunnable(opened::close));
     }
 
-    private Mono<LockReport> locks(Workbench bench, Repository opened) {
+    private Mono<LockReport> locks(CommandContext context, Repository opened) {
         return dryRun
                 ? Mono.just(new LockReport(opened.name(), 0, List.of(), 0))
-                : new LockExtension(bench.clock()).run(opened);
+                : new LockExtension(context.clock()).run(opened);
     }
 
     static Duration age(String text) {
@@ -141,14 +146,14 @@ public final class RepairCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private void print(Workbench bench, Done done) {
+    private void print(CommandContext context, Done done) {
         if (json) {
-            bench.console().out().println(json(done));
+            context.console().out().println(json(done));
         } else {
             boolean isRefused = done.report().refusedCount() + done.locks().refusedCount() > 0;
             PrintStream lines = dryRun
-                    ? bench.console().out()
-                    : bench.console().report(isRefused ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+                    ? context.console().out()
+                    : context.console().report(isRefused ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text(done).forEach(lines::println);
         }
     }

@@ -1,17 +1,19 @@
 package io.tidemark.pipeline.cli.restore;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.CarriedConfiguration;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
@@ -83,37 +85,41 @@ public final class RestoreCommand implements Verb {
     }
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return Mono.defer(() -> restored(bench));
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
     }
 
-    private Mono<ExitCode> restored(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
+    private Mono<ExitCode> work(CommandContext context) {
+        return Mono.defer(() -> restored(context));
+    }
+
+    private Mono<ExitCode> restored(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
         RestoreRequest directory = asked.request(
-                bench.workingDirectory(),
-                new TimeReader(bench.clock().withZone(ZoneId.systemDefault())),
+                context.workingDirectory(),
+                new TimeReader(context.clock().withZone(ZoneId.systemDefault())),
                 cluster.dataDirectory());
         RestoreOperation.Request request = new RestoreOperation.Request(
                 directory,
                 repositories,
                 root == null ? null : expectation(root),
-                bench.installation().launcher().toAbsolutePath(),
-                CarriedConfiguration.words(bench.options(), bench.effective(), bench.workingDirectory()));
-        RestoreOperation operation = new RestoreOperation(bench, cluster);
+                context.installation().launcher().toAbsolutePath(),
+                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory()));
+        RestoreOperation operation = new RestoreOperation(context, cluster);
         UndoneStatement statement = asked.before();
         if (statement == null) {
-            return restored(bench, operation, request, null).thenReturn(ExitCode.DONE);
+            return restored(context, operation, request, null).thenReturn(ExitCode.DONE);
         }
         return operation
                 .turningPoint(request, statement)
-                .flatMap(point ->
-                        restored(bench, operation, request.with(point.target(directory)), new TurningPointText(point)))
+                .flatMap(point -> restored(
+                        context, operation, request.with(point.target(directory)), new TurningPointText(point)))
                 .thenReturn(ExitCode.DONE);
     }
 
     /** @param before the dropped or truncated object that {@code --before} found; null without {@code --before} */
     private Mono<Void> restored(
-            Workbench bench,
+            CommandContext context,
             RestoreOperation operation,
             RestoreOperation.Request request,
             @Nullable TurningPointText before) {
@@ -123,10 +129,10 @@ public final class RestoreCommand implements Verb {
                         .doOnNext(this::requireValidDatabases)
                         .delayUntil(plan -> before == null
                                 ? Mono.empty()
-                                : plan.requireNoLaterDrop().subscribeOn(bench.files()))
+                                : plan.requireNoLaterDrop().subscribeOn(context.files()))
                         .flatMap(plan -> dryRun
-                                ? Mono.<Void>fromRunnable(() -> show(bench, plan, before))
-                                : confirmed(bench, plan, before).then(carryOut(bench, restore, plan, before))));
+                                ? Mono.<Void>fromRunnable(() -> show(context, plan, before))
+                                : confirmed(context, plan, before).then(carryOut(context, restore, plan, before))));
     }
 
     /** At the end of the WAL, the origin itself has the invalid database, and the plan only notes it. */
@@ -140,16 +146,16 @@ public final class RestoreCommand implements Verb {
      * Asks before the restore begins, if {@code --before} chose the target: with {@code --in-place} all later transactions are
      * lost.
      */
-    private Mono<Void> confirmed(Workbench bench, RestorePlan plan, @Nullable TurningPointText before) {
+    private Mono<Void> confirmed(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
         if (before == null || yes) {
             return Mono.empty();
         }
         return Mono.defer(() -> {
-            PrintStream err = bench.console().err();
+            PrintStream err = context.console().err();
             lines(plan, err);
             // printed last, because the question is about these lines
             before.lines(ZoneId.systemDefault()).forEach(line -> err.println(Printable.of(line)));
-            return Confirmation.at(bench).ask("restore --before");
+            return Confirmation.at(context).ask("restore --before");
         });
     }
 
@@ -162,40 +168,43 @@ public final class RestoreCommand implements Verb {
     }
 
     private Mono<Void> carryOut(
-            Workbench bench, RestoreOperation.Ready restore, RestorePlan plan, @Nullable TurningPointText before) {
-        ProgressLine progress = new ProgressLine("restore", bench.console(), bench.clock(), bench.cpu());
+            CommandContext context,
+            RestoreOperation.Ready restore,
+            RestorePlan plan,
+            @Nullable TurningPointText before) {
+        ProgressLine progress = new ProgressLine("restore", context.console(), context.clock(), context.cpu());
         if (!json && (before == null || yes)) {
-            lines(plan, before, bench.console().report(Weight.GOOD));
+            lines(plan, before, context.console().report(Weight.GOOD));
         }
         return Mono.defer(() -> {
-            Instant begun = bench.clock().instant();
-            return progress.shownDuring(restore.run(plan, progress, anew -> showNewPlan(bench, anew)))
+            Instant begun = context.clock().instant();
+            return progress.shownDuring(restore.run(plan, progress, anew -> showNewPlan(context, anew)))
                     .doOnNext(done -> showResult(
-                            bench,
+                            context,
                             done.plan(),
                             before,
-                            Duration.between(begun, bench.clock().instant()),
+                            Duration.between(begun, context.clock().instant()),
                             done.remarks()))
                     .then();
         });
     }
 
-    private void showNewPlan(Workbench bench, RestorePlan plan) {
+    private void showNewPlan(CommandContext context, RestorePlan plan) {
         if (!json) {
-            bench.console().erase();
-            bench.console().report(Weight.GOOD).println();
-            lines(plan, bench.console().report(Weight.GOOD));
+            context.console().erase();
+            context.console().report(Weight.GOOD).println();
+            lines(plan, context.console().report(Weight.GOOD));
         }
     }
 
-    private void show(Workbench bench, RestorePlan plan, @Nullable TurningPointText before) {
+    private void show(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
         if (json) {
             JsonObject object = json(plan, before);
             object.addProperty("executed", false);
-            bench.console().out().println(object);
+            context.console().out().println(object);
             return;
         }
-        lines(plan, before, bench.console().out());
+        lines(plan, before, context.console().out());
     }
 
     private static JsonObject json(RestorePlan plan, @Nullable TurningPointText before) {
@@ -218,7 +227,11 @@ public final class RestoreCommand implements Verb {
     }
 
     private void showResult(
-            Workbench bench, RestorePlan plan, @Nullable TurningPointText before, Duration took, List<String> remarks) {
+            CommandContext context,
+            RestorePlan plan,
+            @Nullable TurningPointText before,
+            Duration took,
+            List<String> remarks) {
         if (json) {
             JsonObject object = json(plan, before);
             object.addProperty("executed", true);
@@ -227,15 +240,15 @@ public final class RestoreCommand implements Verb {
             JsonArray lines = new JsonArray();
             remarks.forEach(lines::add);
             object.add("remarks", lines);
-            bench.console().out().println(object);
+            context.console().out().println(object);
             return;
         }
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
-        PrintStream done = bench.console().report(Weight.GOOD);
+        PrintStream done = context.console().report(Weight.GOOD);
         done.println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
                 + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
-        remarks.forEach(
-                remark -> bench.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
+        remarks.forEach(remark ->
+                context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
         done.println(Printable.of("next        start PostgreSQL on " + plan.directory()
                 + "; it fetches WAL through restore_command and recovers to the target:"));
         done.println(Printable.of("            " + startCommand(plan)));

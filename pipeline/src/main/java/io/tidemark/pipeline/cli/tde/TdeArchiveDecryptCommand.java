@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.PassedOn;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.wrapper.ArchiveWrapper;
 import io.tidemark.pipeline.extras.wrapper.CommandEnded;
 import picocli.CommandLine.Command;
@@ -23,14 +25,18 @@ final class TdeArchiveDecryptCommand implements Verb {
     TdeWrapperOptions options = new TdeWrapperOptions();
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return new ArchiveWrapper(
-                        options.conversion(bench),
+                        options.conversion(context),
                         options.command(),
-                        options.plaintext(bench),
-                        bench.files(),
-                        bench.events())
-                .run(options.file(bench))
+                        options.plaintext(context),
+                        context.files(),
+                        context.events())
+                .run(options.file(context))
                 .thenReturn(ExitCode.DONE)
                 .onErrorMap(CommandEnded.class, ended -> new PassedOn(ended.status()));
     }

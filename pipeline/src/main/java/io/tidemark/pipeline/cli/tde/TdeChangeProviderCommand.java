@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.tde.ProviderChange;
 import io.tidemark.pipeline.extras.tde.ProviderChange.Change;
 import io.tidemark.pipeline.extras.tde.ProviderChange.Mode;
@@ -77,14 +79,18 @@ final class TdeChangeProviderCommand implements Verb {
     boolean withoutProof;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Path data = bench.workingDirectory().resolve(directory).normalize();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        Path data = context.workingDirectory().resolve(directory).normalize();
         Request request = new Request(database, name, type(), options());
         ProviderChange change =
-                new ProviderChange(data, bench.principalKeys(StandIns.of(Map.of()), data), bench.files());
+                new ProviderChange(data, context.principalKeys(StandIns.of(Map.of()), data), context.files());
         return change.run(request, withoutProof ? Proof.NONE : Proof.KEYS_FIT, dryRun ? Mode.PLAN : Mode.RUN)
                 .map(done -> {
-                    print(dryRun ? bench.console().out() : bench.console().report(Weight.GOOD), done);
+                    print(dryRun ? context.console().out() : context.console().report(Weight.GOOD), done);
                     return ExitCode.DONE;
                 });
     }

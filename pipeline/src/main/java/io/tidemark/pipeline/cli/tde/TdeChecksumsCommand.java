@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.tde.RelationCheck;
 import io.tidemark.pipeline.extras.tde.RelationReport;
 import io.tidemark.pipeline.extras.tde.RelationReport.Fault;
@@ -49,20 +51,24 @@ final class TdeChecksumsCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Path data = bench.workingDirectory().resolve(directory).normalize();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        Path data = context.workingDirectory().resolve(directory).normalize();
         RelationCheck check =
-                new RelationCheck(data, bench.configuration().limits().workers(), bench.files());
+                new RelationCheck(data, context.configuration().limits().workers(), context.files());
         String named = pgTde;
         Mono<RelationReport> report = named == null
-                ? check.run(keys.directory(bench, data.resolve("pg_tde")))
+                ? check.run(keys.directory(context, data.resolve("pg_tde")))
                 : check.runWith(keys.directory(
-                        bench, bench.workingDirectory().resolve(named).normalize()));
+                        context, context.workingDirectory().resolve(named).normalize()));
         return report.map(found -> {
             if (json) {
-                bench.console().out().println(json(found));
+                context.console().out().println(json(found));
             } else {
-                print(bench.console().out(), found);
+                print(context.console().out(), found);
             }
             return code(found);
         });

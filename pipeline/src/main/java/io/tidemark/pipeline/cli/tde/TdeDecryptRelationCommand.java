@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.RelationOpening;
 import io.tidemark.pipeline.extras.tde.RelationOpening.Form;
 import io.tidemark.pipeline.failure.UsageError;
@@ -50,14 +52,18 @@ final class TdeDecryptRelationCommand implements Verb {
     TdeOutputOption output = new TdeOutputOption();
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Path given = bench.workingDirectory().resolve(file).normalize();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        Path given = context.workingDirectory().resolve(file).normalize();
         RelationSegment relation = relation(given);
-        return new RelationOpening(pgTde.open(bench), bench.files())
-                .decrypt(given, relation, output.destination(bench))
+        return new RelationOpening(pgTde.open(context), context.files())
+                .decrypt(given, relation, output.destination(context))
                 .map(form -> {
                     if (form == Form.PLAIN) {
-                        bench.console()
+                        context.console()
                                 .remark(given + " was plain already: pg_tde has no key for relation "
                                         + relation.locator() + ", and the pages are valid");
                     }

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.WalConversion.Coverage;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import picocli.CommandLine.Command;
@@ -24,13 +26,17 @@ final class TdeDecryptWalCommand implements Verb {
     TdeSegmentOptions options = new TdeSegmentOptions();
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        Segment segment = options.segment(bench);
-        return options.conversion(bench)
-                .decrypt(segment, options.output.destination(bench))
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        Segment segment = options.segment(context);
+        return options.conversion(context)
+                .decrypt(segment, options.output.destination(context))
                 .map(found -> {
                     if (found != Coverage.ENCRYPTED) {
-                        bench.console()
+                        context.console()
                                 .remark(segment.name() + " was plain already: no part of it is in an encrypted range");
                     }
                     return ExitCode.DONE;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.KeyDirectory;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
@@ -18,8 +18,8 @@ final class TdeDirectoryOption {
     @Mixin
     TdeKeysOption keys = new TdeKeysOption();
 
-    KeyDirectory open(Workbench bench) {
-        Path directory = bench.workingDirectory().resolve(pgTde).normalize();
-        return keys.directory(bench, directory);
+    KeyDirectory open(CommandContext context) {
+        Path directory = context.workingDirectory().resolve(pgTde).normalize();
+        return keys.directory(context, directory);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.KeyDirectory;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -30,12 +30,13 @@ final class TdeKeysOption {
     List<String> providers = new ArrayList<>();
 
     /** @param pgTde the {@code pg_tde} directory. Relative paths of its providers begin at its parent */
-    KeyDirectory directory(Workbench bench, Path pgTde) {
-        return new KeyDirectory(pgTde, principals(bench, pgTde.toAbsolutePath().getParent()), bench.files());
+    KeyDirectory directory(CommandContext context, Path pgTde) {
+        return new KeyDirectory(
+                pgTde, principals(context, pgTde.toAbsolutePath().getParent()), context.files());
     }
 
-    PrincipalKeys principals(Workbench bench, @Nullable Path dataDirectory) {
-        return bench.principalKeys(standIns(bench.workingDirectory()), dataDirectory);
+    PrincipalKeys principals(CommandContext context, @Nullable Path dataDirectory) {
+        return context.principalKeys(standIns(context.workingDirectory()), dataDirectory);
     }
 
     private StandIns standIns(Path workingDirectory) {

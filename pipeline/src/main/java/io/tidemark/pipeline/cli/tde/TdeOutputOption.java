@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.Destination;
 import io.tidemark.pipeline.failure.UsageError;
 import picocli.CommandLine.Option;
@@ -15,14 +15,14 @@ final class TdeOutputOption {
                             + "written before the whole content has been checked.")
     String output = "-";
 
-    Destination destination(Workbench bench) {
+    Destination destination(CommandContext context) {
         if (!output.equals("-")) {
             return Destination.newFile(
-                    bench.workingDirectory().resolve(output).normalize(), bench.random(), bench.files());
+                    context.workingDirectory().resolve(output).normalize(), context.random(), context.files());
         }
-        if (bench.console().outIsTerminal()) {
+        if (context.console().outIsTerminal()) {
             throw new UsageError("this is data, and standard output is a terminal", "--output FILE");
         }
-        return Destination.stream(bench.console().out(), bench.files());
+        return Destination.stream(context.console().out(), context.files());
     }
 }

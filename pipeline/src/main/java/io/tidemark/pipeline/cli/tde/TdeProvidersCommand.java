@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.TextTable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.extras.tde.KeyReport.KeyFile;
 import io.tidemark.pipeline.extras.tde.KeyReport.Provider;
@@ -36,8 +38,12 @@ final class TdeProvidersCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        return report.tell(bench, json ? (out, found) -> out.println(json(found)) : TdeProvidersCommand::print);
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        return report.tell(context, json ? (out, found) -> out.println(json(found)) : TdeProvidersCommand::print);
     }
 
     private static void print(PrintStream out, KeyReport report) {

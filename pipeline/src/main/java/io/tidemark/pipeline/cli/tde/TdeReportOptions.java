@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.io.PrintStream;
@@ -20,10 +20,10 @@ final class TdeReportOptions {
     TdeKeysOption keys = new TdeKeysOption();
 
     /** @param teller prints the report */
-    Mono<ExitCode> tell(Workbench bench, BiConsumer<PrintStream, KeyReport> teller) {
-        Path path = bench.workingDirectory().resolve(directory).normalize();
-        return keys.directory(bench, path).report().map(report -> {
-            teller.accept(bench.console().out(), report);
+    Mono<ExitCode> tell(CommandContext context, BiConsumer<PrintStream, KeyReport> teller) {
+        Path path = context.workingDirectory().resolve(directory).normalize();
+        return keys.directory(context, path).report().map(report -> {
+            teller.accept(context.console().out(), report);
             return code(report);
         });
     }

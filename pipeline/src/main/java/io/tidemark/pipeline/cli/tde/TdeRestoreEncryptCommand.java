@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.cli.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.wrapper.RestoreWrapper;
 import io.tidemark.pipeline.extras.wrapper.RestoreWrapper.Answer;
 import picocli.CommandLine.Command;
@@ -22,15 +24,19 @@ final class TdeRestoreEncryptCommand implements Verb {
     TdeWrapperOptions options = new TdeWrapperOptions();
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         return new RestoreWrapper(
-                        options.conversion(bench),
+                        options.conversion(context),
                         options.command(),
-                        options.plaintext(bench),
-                        bench.random(),
-                        bench.files(),
-                        bench.events())
-                .run(options.file(bench))
+                        options.plaintext(context),
+                        context.random(),
+                        context.files(),
+                        context.events())
+                .run(options.file(context))
                 .map(answer -> answer == Answer.RESTORED ? ExitCode.DONE : ExitCode.ABSENT);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.tde.WalConversion;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import io.tidemark.pipeline.failure.UsageError;
@@ -34,12 +34,12 @@ final class TdeSegmentOptions {
     @Mixin
     TdeOutputOption output = new TdeOutputOption();
 
-    WalConversion conversion(Workbench bench) {
-        return new WalConversion(pgTde.open(bench), bench.files());
+    WalConversion conversion(CommandContext context) {
+        return new WalConversion(pgTde.open(context), context.files());
     }
 
-    Segment segment(Workbench bench) {
-        Path path = bench.workingDirectory().resolve(file).normalize();
+    Segment segment(CommandContext context) {
+        Path path = context.workingDirectory().resolve(file).normalize();
         String named = name == null ? String.valueOf(path.getFileName()) : name;
         return new Segment(
                 path,

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.tde.WalConversion;
 import io.tidemark.pipeline.extras.wrapper.Plaintext;
 import io.tidemark.pipeline.extras.wrapper.RequestedFile;
@@ -46,36 +46,36 @@ final class TdeWrapperOptions {
     @Mixin
     TdeKeysOption keys = new TdeKeysOption();
 
-    RequestedFile file(Workbench bench) {
-        return new RequestedFile(name, path, bench.workingDirectory().resolve(path));
+    RequestedFile file(CommandContext context) {
+        return new RequestedFile(name, path, context.workingDirectory().resolve(path));
     }
 
     WrappedCommand command() {
         return new WrappedCommand(command);
     }
 
-    Plaintext plaintext(Workbench bench) {
+    Plaintext plaintext(CommandContext context) {
         if (allowPlaintextFile) {
-            bench.console().remark(name + " is in a file, unencrypted, while the command runs");
+            context.console().remark(name + " is in a file, unencrypted, while the command runs");
         }
         return allowPlaintextFile ? Plaintext.IN_A_FILE : Plaintext.IN_A_PIPE;
     }
 
-    WalConversion conversion(Workbench bench) {
+    WalConversion conversion(CommandContext context) {
         String named = pgTde;
         Path directory = named == null
-                ? dataDirectory(bench).resolve("pg_tde")
-                : bench.workingDirectory().resolve(named).normalize();
-        return new WalConversion(keys.directory(bench, directory), bench.files());
+                ? dataDirectory(context).resolve("pg_tde")
+                : context.workingDirectory().resolve(named).normalize();
+        return new WalConversion(keys.directory(context, directory), context.files());
     }
 
     /** Returns the data directory. PostgreSQL runs its commands there. Other callers pass a path that lies in it. */
-    private Path dataDirectory(Workbench bench) {
-        Path given = file(bench).path().normalize();
+    private Path dataDirectory(CommandContext context) {
+        Path given = file(context).path().normalize();
         Path walDirectory = given.getParent();
         Path parent = walDirectory == null ? null : walDirectory.getParent();
-        if (isDataDirectory(bench.workingDirectory())) {
-            return bench.workingDirectory();
+        if (isDataDirectory(context.workingDirectory())) {
+            return context.workingDirectory();
         }
         if (parent != null && isDataDirectory(parent)) {
             return parent;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.cli.command.Console;
-import io.tidemark.pipeline.cli.command.Workbench;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -35,10 +35,10 @@ public final class Confirmation {
         this.files = files;
     }
 
-    public static Confirmation at(Workbench bench) {
-        boolean somebody = bench.console().errIsTerminal() && Console.isTerminal(0);
+    public static Confirmation at(CommandContext context) {
+        boolean somebody = context.console().errIsTerminal() && Console.isTerminal(0);
         return new Confirmation(
-                bench.console().err(), somebody ? new FileInputStream(FileDescriptor.in) : null, bench.files());
+                context.console().err(), somebody ? new FileInputStream(FileDescriptor.in) : null, context.files());
     }
 
     /**

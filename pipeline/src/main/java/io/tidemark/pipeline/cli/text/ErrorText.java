@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.text;
 
+import io.tidemark.pipeline.engine.console.Printable;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.cli.command.GlobalOptions;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;

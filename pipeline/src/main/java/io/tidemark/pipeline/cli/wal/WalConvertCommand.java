@@ -1,17 +1,18 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -49,25 +50,29 @@ final class WalConvertCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        ClusterSettings cluster = bench.cluster();
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        ClusterSettings cluster = context.cluster();
         Convert convert = new Convert(
-                bench.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
                 "tidemark " + ProductVersion.text(),
-                new Compress(bench.configuration().compression().level(), bench.cpu()),
-                bench.clock(),
-                bench.events());
-        return Flux.fromIterable(bench.configuration().repositories(chosen))
-                .transform(inTurn(settings -> converted(bench, cluster, settings, convert), 1))
-                .doOnNext(report -> print(bench, report))
+                new Compress(context.configuration().compression().level(), context.cpu()),
+                context.clock(),
+                context.events());
+        return Flux.fromIterable(context.configuration().repositories(chosen))
+                .transform(inTurn(settings -> converted(context, cluster, settings, convert), 1))
+                .doOnNext(report -> print(context, report))
                 .collectList()
                 .map(WalConvertCommand::result);
     }
 
     private Mono<ConvertReport> converted(
-            Workbench bench, ClusterSettings cluster, RepositorySettings settings, Convert convert) {
+            CommandContext context, ClusterSettings cluster, RepositorySettings settings, Convert convert) {
         return Mono.usingWhen(
-                bench.open(cluster, settings),
+                context.open(cluster, settings),
                 opened -> dryRun ? convert.plan(opened) : convert.run(opened),
                 opened -> Mono.fromRunnable(opened::close));
     }
@@ -94,14 +99,14 @@ final class WalConvertCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private void print(Workbench bench, ConvertReport report) {
+    private void print(CommandContext context, ConvertReport report) {
         if (json) {
-            bench.console().out().println(json(report));
+            context.console().out().println(json(report));
         } else {
             boolean isLeft = report.problemCount() + report.closedCount() > 0;
             PrintStream lines = dryRun
-                    ? bench.console().out()
-                    : bench.console().report(isLeft ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+                    ? context.console().out()
+                    : context.console().report(isLeft ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text(report).forEach(lines::println);
         }
     }

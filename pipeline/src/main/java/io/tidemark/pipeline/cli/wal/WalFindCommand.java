@@ -1,15 +1,16 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import java.time.ZoneId;
@@ -55,15 +56,19 @@ final class WalFindCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
-        LogQuery query = asked.query(bench.clock().withZone(ZoneId.systemDefault()));
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
+        LogQuery query = asked.query(context.clock().withZone(ZoneId.systemDefault()));
         SystemIdentifier wanted =
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
-        ClusterSettings cluster = bench.cluster();
+        ClusterSettings cluster = context.cluster();
         List<Throwable> failures = new ArrayList<>();
-        return Flux.fromIterable(bench.configuration().repositories(chosen))
+        return Flux.fromIterable(context.configuration().repositories(chosen))
                 .transform(inTurn(
-                        repository -> answer(bench, cluster, repository, wanted, query)
+                        repository -> answer(context, cluster, repository, wanted, query)
                                 .onErrorResume(failure -> {
                                     failures.add(failure);
                                     return Mono.empty();
@@ -73,27 +78,27 @@ final class WalFindCommand implements Verb {
                 .reduce((before, next) -> next.found().isNothing() ? before : next)
                 .switchIfEmpty(Mono.error(() -> failures.isEmpty() ? nothingArchived() : failures.get(0)))
                 .map(answer -> {
-                    failures.forEach(failure -> bench.console().err().println(ErrorText.of(failure)));
-                    WalFindText text = new WalFindText(answer, query, bench.options(), ZoneId.systemDefault());
+                    failures.forEach(failure -> context.console().err().println(ErrorText.of(failure)));
+                    WalFindText text = new WalFindText(answer, query, context.options(), ZoneId.systemDefault());
                     if (json) {
-                        bench.console().out().println(text.json());
+                        context.console().out().println(text.json());
                     } else {
-                        text.print(bench.console().out());
+                        text.print(context.console().out());
                     }
                     return ExitCode.DONE;
                 });
     }
 
     private static Mono<WalFindText.Answer> answer(
-            Workbench bench,
+            CommandContext context,
             ClusterSettings cluster,
             RepositorySettings repository,
             @Nullable SystemIdentifier wanted,
             LogQuery query) {
         return Mono.usingWhen(
-                bench.open(cluster, repository),
+                context.open(cluster, repository),
                 opened -> LogSearch.of(opened, wanted)
-                        .flatMap(search -> query.ask(search, bench.cpu())
+                        .flatMap(search -> query.ask(search, context.cpu())
                                 .flatMap(found -> search.reach()
                                         .map(reach -> new WalFindText.Answer(repository.name(), reach, found)))),
                 opened -> Mono.fromRunnable(opened::close));

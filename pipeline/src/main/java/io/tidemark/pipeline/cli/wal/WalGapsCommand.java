@@ -1,18 +1,19 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.cli.command.Console.Weight;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.inspect.gaps.GapSearch;
 import java.io.PrintStream;
 import java.time.ZoneId;
@@ -50,60 +51,68 @@ final class WalGapsCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         SystemIdentifier wanted =
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
-        ClusterSettings cluster = bench.cluster();
-        List<RepositorySettings> repositories = bench.configuration().repositories(chosen);
+        ClusterSettings cluster = context.cluster();
+        List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         boolean isOneRequired = repositories.stream().anyMatch(RepositorySettings::required);
         return Flux.fromIterable(repositories)
                 .transform(inTurn(
-                        repository -> report(bench, cluster, repository, wanted)
+                        repository -> report(context, cluster, repository, wanted)
                                 .map(report -> shown(
-                                        bench,
+                                        context,
                                         repository,
                                         report.orElse(null),
                                         repository.required() || !isOneRequired ? ExitCode.INTEGRITY : ExitCode.DONE))
-                                .onErrorResume(failure -> Mono.fromSupplier(() -> failed(bench, repository, failure))),
+                                .onErrorResume(
+                                        failure -> Mono.fromSupplier(() -> failed(context, repository, failure))),
                         1))
                 .reduce(ExitCode.DONE, ExitCode::first);
     }
 
     private static Mono<Optional<GapSearch.Report>> report(
-            Workbench bench,
+            CommandContext context,
             ClusterSettings cluster,
             RepositorySettings repository,
             @Nullable SystemIdentifier wanted) {
         return Mono.usingWhen(
-                bench.open(cluster, repository),
+                context.open(cluster, repository),
                 opened -> GapSearch.of(opened, wanted).map(Optional::of).defaultIfEmpty(Optional.empty()),
                 opened -> Mono.fromRunnable(opened::close));
     }
 
     /** @param ifBlocked the exit code if no restore can reach the newest moment */
     private ExitCode shown(
-            Workbench bench, RepositorySettings repository, GapSearch.@Nullable Report report, ExitCode ifBlocked) {
+            CommandContext context,
+            RepositorySettings repository,
+            GapSearch.@Nullable Report report,
+            ExitCode ifBlocked) {
         boolean isBlocked = report != null && report.blocking() != null;
         WalGapsText text = new WalGapsText(repository.name(), report, ZoneId.systemDefault());
         if (json) {
-            bench.console().out().println(text.json());
+            context.console().out().println(text.json());
         } else {
-            PrintStream out = bench.console().report(isBlocked ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+            PrintStream out = context.console().report(isBlocked ? Weight.NEEDS_A_PERSON : Weight.GOOD);
             text.lines().forEach(line -> out.println(Printable.of(line)));
         }
         return isBlocked ? ifBlocked : ExitCode.DONE;
     }
 
-    private ExitCode failed(Workbench bench, RepositorySettings repository, Throwable failure) {
+    private ExitCode failed(CommandContext context, RepositorySettings repository, Throwable failure) {
         ExitCode code = ExitCode.of(failure);
         if (json) {
             JsonObject object = new JsonObject();
             object.addProperty("repository", repository.name());
             object.addProperty("error", String.valueOf(failure.getMessage()));
             object.addProperty("exitCode", code.number());
-            bench.console().out().println(object);
+            context.console().out().println(object);
         } else {
-            bench.console().err().println(ErrorText.of(failure));
+            context.console().err().println(ErrorText.of(failure));
         }
         return code;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.wal;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
@@ -9,11 +10,11 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.cli.command.Workbench;
 import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.cli.text.Printable;
 import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
@@ -97,7 +98,11 @@ final class WalInspectCommand implements Verb {
     boolean json;
 
     @Override
-    public Mono<ExitCode> run(Workbench bench) {
+    public ExitCode run(CommandContext context) {
+        return await(work(context));
+    }
+
+    private Mono<ExitCode> work(CommandContext context) {
         RecordFilter filter = new RecordFilter(
                 managers.stream().map(WalInspectCommand::manager).collect(Collectors.toSet()),
                 xid,
@@ -105,26 +110,26 @@ final class WalInspectCommand implements Verb {
                 from == null ? null : OptionText.parsed("--from", from, Lsn::parse),
                 to == null ? null : OptionText.parsed("--to", to, Lsn::parse));
         return segment.contains("/")
-                ? LogSegment.ofFile(bench.workingDirectory().resolve(segment).normalize(), bench.files())
-                        .flatMap(found -> shown(bench, found, filter))
-                : archived(bench, filter);
+                ? LogSegment.ofFile(context.workingDirectory().resolve(segment).normalize(), context.files())
+                        .flatMap(found -> shown(context, found, filter))
+                : archived(context, filter);
     }
 
-    private Mono<ExitCode> archived(Workbench bench, RecordFilter filter) {
+    private Mono<ExitCode> archived(CommandContext context, RecordFilter filter) {
         if (!WalSegmentName.isName(segment)) {
             throw new UsageError(
                     "'" + Printable.of(segment) + "' is not the name of a WAL segment, which has 24 hexadecimal digits",
                     "`tidemark info` lists them; the path of a file needs a slash: ./" + Printable.of(segment));
         }
-        ClusterSettings cluster = bench.cluster();
+        ClusterSettings cluster = context.cluster();
         SystemIdentifier wanted =
                 system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
-        return Flux.fromIterable(bench.configuration().repositories(chosen))
+        return Flux.fromIterable(context.configuration().repositories(chosen))
                 .transform(inTurn(
                         repository -> Mono.usingWhen(
-                                bench.open(cluster, repository),
+                                context.open(cluster, repository),
                                 opened -> LogSegment.in(opened, wanted, WalSegmentName.parse(segment))
-                                        .flatMap(found -> shown(bench, found, filter)),
+                                        .flatMap(found -> shown(context, found, filter)),
                                 opened -> Mono.fromRunnable(opened::close)),
                         1))
                 .next()
@@ -132,10 +137,10 @@ final class WalInspectCommand implements Verb {
                         "no repository has the segment " + segment, "`tidemark info` lists the archived WAL")));
     }
 
-    private Mono<ExitCode> shown(Workbench bench, LogSegment found, RecordFilter filter) {
+    private Mono<ExitCode> shown(CommandContext context, LogSegment found, RecordFilter filter) {
         return Mono.defer(() -> {
             RecordStatistics sums = new RecordStatistics();
-            Consumer<WalRecord> show = statistics ? sums::add : printing(bench);
+            Consumer<WalRecord> show = statistics ? sums::add : printing(context);
             return found.read(record -> {
                         if (filter.test(record)) {
                             show.accept(record);
@@ -145,23 +150,23 @@ final class WalInspectCommand implements Verb {
                     .defaultIfEmpty(List.of())
                     .map(early -> {
                         if (statistics) {
-                            print(bench, sums);
+                            print(context, sums);
                         }
-                        early.forEach(end -> tell(bench, found, end));
+                        early.forEach(end -> tell(context, found, end));
                         return ExitCode.DONE;
                     });
         });
     }
 
-    private Consumer<WalRecord> printing(Workbench bench) {
+    private Consumer<WalRecord> printing(CommandContext context) {
         if (json) {
-            return record -> bench.console().out().println(WalRecordText.json(record));
+            return record -> context.console().out().println(WalRecordText.json(record));
         }
-        bench.console().out().println(WalRecordText.heading());
-        return record -> bench.console().out().println(WalRecordText.line(record));
+        context.console().out().println(WalRecordText.heading());
+        return record -> context.console().out().println(WalRecordText.line(record));
     }
 
-    private void print(Workbench bench, RecordStatistics sums) {
+    private void print(CommandContext context, RecordStatistics sums) {
         TextTable table = new TextTable("manager", "type", "records", "bytes", "of whole pages");
         for (RecordStatistics.Line line : sums.lines()) {
             if (json) {
@@ -171,7 +176,7 @@ final class WalInspectCommand implements Verb {
                 object.addProperty("records", line.records());
                 object.addProperty("bytes", line.bytes());
                 object.addProperty("imageBytes", line.imageBytes());
-                bench.console().out().println(object);
+                context.console().out().println(object);
             } else {
                 table.row(
                         line.manager(),
@@ -182,15 +187,15 @@ final class WalInspectCommand implements Verb {
             }
         }
         if (!json) {
-            table.print(bench.console().out());
+            table.print(context.console().out());
         }
     }
 
-    private static void tell(Workbench bench, LogSegment found, WalEnd end) {
+    private static void tell(CommandContext context, LogSegment found, WalEnd end) {
         switch (end.kind()) {
-            case UNWRITTEN -> bench.console().remark(found + " was written up to " + end.at());
+            case UNWRITTEN -> context.console().remark(found + " was written up to " + end.at());
             case INPUT ->
-                bench.console()
+                context.console()
                         .remark("the record at " + end.at() + " continues in the next segment, which is missing");
             default -> {
                 String message = found + " cannot be read further: " + end.why();

@@ -4,8 +4,8 @@ import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.MemoryBudget;
-import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.engine.operation.WalOperations.Reach;
 import io.tidemark.pipeline.postgres.RunningServer;
@@ -34,7 +34,7 @@ public final class ArchiveLines implements Disposable {
      */
     private static final int MOST_GENERATIONS = 12;
 
-    private final Site site;
+    private final CommandContext context;
     private final MemoryBudget memory;
     private final Archived archived;
     private final ReadyWatch watch;
@@ -58,12 +58,12 @@ public final class ArchiveLines implements Disposable {
      */
     public record Request(ClusterSettings cluster, Path dataDirectory, Path file, long caller) {}
 
-    /** @param site stores and keys of the configuration; stays open as long as these lines are used */
-    public ArchiveLines(Site site, MemoryBudget memory, Archived archived) {
+    /** @param context stores and keys of the configuration; stays open as long as these lines are used */
+    public ArchiveLines(CommandContext context, MemoryBudget memory, Archived archived) {
         this.archived = archived;
-        this.site = site;
+        this.context = context;
         this.memory = memory;
-        this.watch = new ReadyWatch(site.files());
+        this.watch = new ReadyWatch(context.files());
     }
 
     /**
@@ -81,7 +81,7 @@ public final class ArchiveLines implements Disposable {
                             ? line.pushAndGoOn(request.file())
                             : line.push(request.file());
                 })
-                .subscribeOn(site.files())
+                .subscribeOn(context.files())
                 .flatMap(pushed -> pushed);
     }
 
@@ -102,8 +102,8 @@ public final class ArchiveLines implements Disposable {
 
     private BiFunction<Path, Mono<Void>, Mono<Void>> pushing(Request request) {
         Origin origin = Origin.find(request.dataDirectory(), request.dataDirectory());
-        WalArchiver archiver = new WalOperations(site, request.cluster()).archiver(origin, Reach.REQUIRED);
-        long bytes = FileMemory.of(site.configuration(), memory.total());
+        WalArchiver archiver = new WalOperations(context, request.cluster()).archiver(origin, Reach.REQUIRED);
+        long bytes = FileMemory.of(context.configuration(), memory.total());
         return (file, turn) -> memory.with(bytes, () -> archiver.push(file, turn))
                 .doOnSuccess(stored -> WalFileName.parse(String.valueOf(file.getFileName()))
                         .ifPresent(name -> archived.tell(request.cluster(), origin.system(), name)));
@@ -124,8 +124,8 @@ public final class ArchiveLines implements Disposable {
         ArchiveLine line = new ArchiveLine(
                 request.dataDirectory(),
                 pushing(request),
-                site.configuration().limits().workers() + MORE_THAN_WORKERS,
-                site.files());
+                context.configuration().limits().workers() + MORE_THAN_WORKERS,
+                context.files());
         if (disposed) {
             line.dispose();
         }

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultReport;
@@ -32,18 +32,18 @@ final class Expiries {
     private static final String AUTHORITY = "authority";
     private static final String TOKEN = "token";
 
-    private final Site site;
+    private final CommandContext context;
     private final Clock clock;
     private final Map<String, Expiry> known = new ConcurrentHashMap<>();
 
-    private Expiries(Site site) {
-        this.site = site;
-        this.clock = site.clock();
+    private Expiries(CommandContext context) {
+        this.context = context;
+        this.clock = context.clock();
     }
 
     /** Asks all servers and files at each subscription, one after the other. Never fails. */
-    static Flux<Expiry> of(Site site) {
-        Expiries expiries = new Expiries(site);
+    static Flux<Expiry> of(CommandContext context) {
+        Expiries expiries = new Expiries(context);
         return Flux.defer(() -> Flux.concat(expiries.ofKmip(), expiries.ofVault(), expiries.ofBuckets()))
                 .doOnNext(expiry -> expiries.known.put(expiry.what() + " " + expiry.name(), expiry))
                 .thenMany(Flux.defer(() -> Flux.fromIterable(expiries.known.values())))
@@ -51,9 +51,9 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofKmip() {
-        return Flux.fromIterable(site.configuration().keys().providers().values())
+        return Flux.fromIterable(context.configuration().keys().providers().values())
                 .ofType(KeyProviderSettings.InKmip.class)
-                .map(site::kmip)
+                .map(context::kmip)
                 .transform(inTurn(
                         service -> Flux.concat(
                                 first(
@@ -89,7 +89,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofVault() {
-        return Flux.defer(() -> Flux.fromIterable(site.keys().vaults()))
+        return Flux.defer(() -> Flux.fromIterable(context.keys().vaults()))
                 .transform(inTurn(
                         vault -> vault.examine()
                                 .flatMapMany(report -> ofReport(vault, report))
@@ -109,7 +109,8 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofBuckets() {
-        return Flux.fromIterable(site.configuration().repositories().values()).transform(inTurn(this::ofBucket, 1));
+        return Flux.fromIterable(context.configuration().repositories().values())
+                .transform(inTurn(this::ofBucket, 1));
     }
 
     private Flux<Expiry> ofBucket(RepositorySettings repository) {

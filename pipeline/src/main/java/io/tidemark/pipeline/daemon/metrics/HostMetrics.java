@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.daemon.StatusReport;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
@@ -98,8 +98,8 @@ public final class HostMetrics implements StatusReport {
     }
 
     /** Watches the clusters of a configuration, in place of those of the last one. The counts continue. Never blocks. */
-    public void watch(Site site) {
-        watch(WatchedCluster.all(site), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(site));
+    public void watch(CommandContext context) {
+        watch(WatchedCluster.all(context), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(context));
     }
 
     /** @param expiring asks files and key servers at each subscription for what expires */

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +27,8 @@ public record WatchedCluster(
     }
 
     /** Returns all clusters of a configuration. */
-    static List<WatchedCluster> all(Site site) {
-        Configuration configuration = site.configuration();
+    static List<WatchedCluster> all(CommandContext context) {
+        Configuration configuration = context.configuration();
         return configuration.clusters().values().stream()
                 .map(cluster -> new WatchedCluster(
                         cluster.name(),
@@ -36,7 +36,7 @@ public record WatchedCluster(
                         now -> BackupAge.allowed(cluster, now),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
-                                        new Place(site.archive(cluster, repository), directory(cluster, repository)))
+                                        new Place(context.archive(cluster, repository), directory(cluster, repository)))
                                 .toList()))
                 .toList();
     }

@@ -6,9 +6,9 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.Standing;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.FileThreads;
-import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,8 +51,8 @@ public final class ScheduledBackups implements HostMetrics.Schedules {
     }
 
     /** Changes to another configuration. Blocks to resolve the paths of data directories. */
-    public void follow(Site site, EffectiveConfiguration.Text file) {
-        Configuration configuration = site.configuration();
+    public void follow(CommandContext context, EffectiveConfiguration.Text file) {
+        Configuration configuration = context.configuration();
         schedules.entrySet().removeIf(entry -> {
             ClusterSettings cluster = configuration.clusters().get(entry.getKey());
             boolean gone = cluster == null || !cluster.schedule().isSet();
@@ -63,17 +63,17 @@ public final class ScheduledBackups implements HostMetrics.Schedules {
         });
         configuration.clusters().values().stream()
                 .filter(cluster -> cluster.schedule().isSet())
-                .forEach(cluster -> follow(site, cluster, file));
+                .forEach(cluster -> follow(context, cluster, file));
     }
 
-    private void follow(Site site, ClusterSettings cluster, EffectiveConfiguration.Text file) {
+    private void follow(CommandContext context, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         EventLog log = events.ofCluster(cluster.name());
         Timetable timetable = new Timetable(cluster.schedule(), cluster.zone());
         SlotWork work = due -> jobs.run(cluster.name(), new JobMessages.Request(file, due), log);
         Path data = cluster.dataDirectory();
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
-                cluster.name() + "/" + (data == null ? "" : site.node(cluster, data)));
+                cluster.name() + "/" + (data == null ? "" : context.node(cluster, data)));
         ClusterSchedule known = schedules.get(cluster.name());
         if (known == null) {
             schedules.put(

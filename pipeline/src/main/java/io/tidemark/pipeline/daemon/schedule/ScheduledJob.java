@@ -1,12 +1,10 @@
 package io.tidemark.pipeline.daemon.schedule;
 
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.schedule.JobMessages.Request;
-import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.engine.Occasion;
-import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.EventLog;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,13 +27,13 @@ public final class ScheduledJob {
     /** The exit code for "interrupted". Nobody reads it. */
     private static final int INTERRUPTED = 10;
 
-    private final Engine engine;
+    private final CommandContext context;
     private final BufferedReader orders;
     private final PrintStream answers;
 
     /** @param orders from the service; the whole process ends when they end */
-    public ScheduledJob(Engine engine, InputStream orders, PrintStream answers) {
-        this.engine = engine;
+    public ScheduledJob(CommandContext context, InputStream orders, PrintStream answers) {
+        this.context = context;
         this.orders = new BufferedReader(new InputStreamReader(orders, StandardCharsets.UTF_8));
         this.answers = answers;
     }
@@ -45,24 +43,26 @@ public final class ScheduledJob {
      *
      * @param reading makes the configuration from the service's file
      */
-    public Mono<Void> run(@Nullable String cluster, Function<EffectiveConfiguration.Text, Configuration> reading) {
+    public Mono<Void> run(
+            @Nullable String cluster, Function<EffectiveConfiguration.Text, EffectiveConfiguration> reading) {
         return Mono.fromCallable(() -> JobMessages.request(orders.readLine()))
-                .subscribeOn(engine.files())
+                .subscribeOn(context.files())
                 .flatMap(request -> Mono.defer(() -> backup(cluster, reading.apply(request.file()), request))
                         .map(JobMessages::line)
                         .onErrorResume(failure -> Mono.just(JobMessages.line(failure))))
-                .publishOn(engine.files())
+                .publishOn(context.files())
                 .doOnNext(answers::println)
                 .then();
     }
 
-    private Mono<SlotWork.Outcome> backup(@Nullable String cluster, Configuration configuration, Request request) {
+    private Mono<SlotWork.Outcome> backup(
+            @Nullable String cluster, EffectiveConfiguration configuration, Request request) {
         Thread watch = new Thread(this::endWithTheService, "service");
         watch.setDaemon(true);
         watch.start();
         EventLog events = event -> answers.println(JobMessages.line(event));
-        Site site = engine.site(() -> configuration, () -> events, Occasion.COMMAND);
-        return new SlotBackup(site, configuration.cluster(cluster)).run(request.due());
+        CommandContext job = context.with(configuration, Occasion.COMMAND, events);
+        return new SlotBackup(job, job.configuration().cluster(cluster)).run(request.due());
     }
 
     /** Ends the process as SIGTERM does: the backup is cancelled, and the repositories hear that it does not run any more. */

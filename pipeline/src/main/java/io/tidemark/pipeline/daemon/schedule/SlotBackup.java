@@ -11,7 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Wish;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
@@ -30,20 +30,20 @@ final class SlotBackup implements SlotWork {
     /** The clocks of a cluster's nodes may differ by this much. */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
     private final EventLog events;
 
-    SlotBackup(Site site, ClusterSettings cluster) {
-        this.site = site;
+    SlotBackup(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
-        this.events = site.events();
+        this.events = context.events();
     }
 
     @Override
     public Mono<Outcome> run(List<Slot> due) {
         return Mono.usingWhen(
-                new OpenedRepositories(site, cluster, this::leftOut).open(),
+                new OpenedRepositories(context, cluster, this::leftOut).open(),
                 opened -> missing(opened.get(0), due)
                         .flatMap(slot -> taken(opened, slot))
                         .defaultIfEmpty(new Kept()),
@@ -74,7 +74,7 @@ final class SlotBackup implements SlotWork {
 
     private Mono<Outcome> taken(List<Repository> opened, Slot slot) {
         return Mono.fromCallable(this::ownNode)
-                .subscribeOn(site.files())
+                .subscribeOn(context.files())
                 .flatMap(own -> elsewhere(opened.get(0), slot, own))
                 .switchIfEmpty(Mono.defer(() -> backup(opened, slot)));
     }
@@ -85,7 +85,7 @@ final class SlotBackup implements SlotWork {
     private String ownNode() {
         Path data = cluster.dataDirectory();
         String named = cluster.node();
-        return named != null ? named : data == null ? "" : site.node(cluster, data);
+        return named != null ? named : data == null ? "" : context.node(cluster, data);
     }
 
     /**
@@ -96,7 +96,7 @@ final class SlotBackup implements SlotWork {
         return Systems.of(repository.store())
                 .transform(inTurn(
                         system -> RunningBackups.of(
-                                repository.objects(), system, site.clock().instant()),
+                                repository.objects(), system, context.clock().instant()),
                         1))
                 .filter(intent -> slot.name().equals(intent.slot()))
                 .map(intent -> intent.node().toString())
@@ -112,8 +112,8 @@ final class SlotBackup implements SlotWork {
                     .with("due", slot.name())
                     .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
             Wish wish = new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED);
-            return new BackupOperation(site, cluster, opened, TemporaryDirectory.writable(), wish)
-                    .run(BackupOperation.request(site.configuration().backup(), null), Progress.silent())
+            return new BackupOperation(context, cluster, opened, TemporaryDirectory.writable(), wish)
+                    .run(BackupOperation.request(context.configuration().backup(), null), Progress.silent())
                     .doOnNext(finished -> finished.expiry().forEach(this::tellFailure))
                     .map(SlotBackup::outcome);
         });

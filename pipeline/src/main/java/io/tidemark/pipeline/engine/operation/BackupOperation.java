@@ -22,8 +22,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.MemoryBudget;
-import io.tidemark.pipeline.engine.Site;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -53,7 +53,7 @@ public final class BackupOperation {
 
     private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
 
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
     private final List<Repository> opened;
     private final Path spill;
@@ -108,8 +108,9 @@ public final class BackupOperation {
      * @param opened lent; at least one
      * @param spill directory for data that does not fit into memory
      */
-    public BackupOperation(Site site, ClusterSettings cluster, List<Repository> opened, Path spill, Wish wish) {
-        this.site = site;
+    public BackupOperation(
+            CommandContext context, ClusterSettings cluster, List<Repository> opened, Path spill, Wish wish) {
+        this.context = context;
         this.cluster = cluster;
         this.opened = List.copyOf(opened);
         this.spill = spill;
@@ -148,11 +149,11 @@ public final class BackupOperation {
         String uuid = opened.get(0).marker().cluster();
         return Mono.usingWhen(
                 Mono.fromCallable(() -> HostLock.take(
-                                site.keys().memoryDirectory(),
+                                context.keys().memoryDirectory(),
                                 uuid,
-                                site.clock().instant(),
+                                context.clock().instant(),
                                 this::newId))
-                        .subscribeOn(site.files()),
+                        .subscribeOn(context.files()),
                 lock -> work.apply(lock.id()),
                 lock -> Mono.<Void>fromCallable(() -> {
                     lock.close();
@@ -162,15 +163,15 @@ public final class BackupOperation {
 
     private String newId() {
         byte[] id = new byte[16];
-        site.random().nextBytes(id);
+        context.random().nextBytes(id);
         return HexFormat.of().formatHex(id);
     }
 
     private Mono<OnlineBackup> online(OnlineBackup.Request request, Progress progress, String claim) {
         // A service file may have to be read.
         return Mono.fromCallable(() -> new OnlineBackup(
-                        parts(progress, claim), this::place, site.postgres(), site.connection(cluster), request))
-                .subscribeOn(site.files());
+                        parts(progress, claim), this::place, context.postgres(), context.connection(cluster), request))
+                .subscribeOn(context.files());
     }
 
     /** Returns what a backup of a stopped server's directory would contain. */
@@ -180,7 +181,7 @@ public final class BackupOperation {
 
     /** @param source data directory of a server that is stopped, and stays so until the end */
     public Mono<Finished> run(Path source, Progress progress) {
-        return DataDirectorySystem.requireAdmitted(source, opened, site.files())
+        return DataDirectorySystem.requireAdmitted(source, opened, context.files())
                 .then(alone(id -> stopped(source, progress, id).flatMap(backup -> backup.run(source))))
                 .flatMap(this::finished);
     }
@@ -188,8 +189,8 @@ public final class BackupOperation {
     private Mono<DirectoryBackup> stopped(Path source, Progress progress, String claim) {
         // The node's name depends on the real path of the directory.
         return Mono.fromCallable(
-                        () -> new DirectoryBackup(parts(progress, claim), new Node(site.node(cluster, source))))
-                .subscribeOn(site.files());
+                        () -> new DirectoryBackup(parts(progress, claim), new Node(context.node(cluster, source))))
+                .subscribeOn(context.files());
     }
 
     private OnlineBackup.Site place(OnlineServer server) {
@@ -208,7 +209,7 @@ public final class BackupOperation {
         boolean local = server.where().startsWith("/");
         if (cluster.node() != null || configured != null || local) {
             Path known = configured == null ? server.dataDirectory().orElse(Path.of("/")) : configured;
-            return new Node(site.node(cluster, known));
+            return new Node(context.node(cluster, known));
         }
         Path there = server.dataDirectory()
                 .orElseThrow(() -> new UsageError(
@@ -227,19 +228,19 @@ public final class BackupOperation {
                 new BackupParts.Claim(claim, wish.slot(), wish.rivals()),
                 opened.get(0).derivations()::pages,
                 new TdeAccess(
-                        directory -> site.principalKeys(cluster, directory),
+                        directory -> context.principalKeys(cluster, directory),
                         cluster.tde().internalKeys()),
                 settings(),
-                site.clock(),
-                site.random(),
-                site.cpu(),
-                site.files(),
-                site.events(),
+                context.clock(),
+                context.random(),
+                context.cpu(),
+                context.files(),
+                context.events(),
                 progress);
     }
 
     private BackupSettings settings() {
-        Configuration configuration = site.configuration();
+        Configuration configuration = context.configuration();
         return BackupSettings.within(
                 MemoryBudget.bytesWithin(configuration.limits()),
                 configuration.limits().workers(),
@@ -260,7 +261,7 @@ public final class BackupOperation {
         return Flux.fromIterable(opened)
                 .transform(inTurn(repository -> IndexKeeper.update(repository, MOST_INDEXED), 1))
                 .then()
-                .timeout(INDEX_PATIENCE, site.cpu())
+                .timeout(INDEX_PATIENCE, context.cpu())
                 .onErrorResume(later -> Mono.empty());
     }
 
@@ -269,7 +270,7 @@ public final class BackupOperation {
      * the one before may be the last good one.
      */
     private Mono<List<Expired>> expired(BackupResult result) {
-        ExpireOperation expire = new ExpireOperation(site, cluster);
+        ExpireOperation expire = new ExpireOperation(context, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
         return !sound
@@ -286,7 +287,7 @@ public final class BackupOperation {
 
     private Mono<Finished> locked(BackupResult result, List<Expired> expiry) {
         return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> new LockExtension(site.clock()).run(repository), 1))
+                .transform(inTurn(repository -> new LockExtension(context.clock()).run(repository), 1))
                 .collectList()
                 .map(locks -> new Finished(result, expiry, locks));
     }

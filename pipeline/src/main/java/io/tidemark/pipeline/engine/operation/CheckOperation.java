@@ -13,7 +13,7 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
 import io.tidemark.sinks.ObjectStore;
@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 
 /** Checks everything that archiving, backup and restore of one cluster need. The result is a list of findings. */
 public final class CheckOperation {
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
 
     /**
@@ -41,8 +41,8 @@ public final class CheckOperation {
             Duration deadline,
             Mode mode) {}
 
-    public CheckOperation(Site site, ClusterSettings cluster) {
-        this.site = site;
+    public CheckOperation(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -52,20 +52,21 @@ public final class CheckOperation {
     }
 
     private Subject subject(Request request) {
-        List<RepositorySettings> settings = site.configuration().repositories(List.of());
+        List<RepositorySettings> settings = context.configuration().repositories(List.of());
         return new Subject(
                 request.effective(),
                 cluster,
                 settings,
                 settings.stream().map(this::repository).toList(),
-                site.keys(),
-                site.keysets(cluster),
-                site.configuration().keys().providers().values().stream()
+                context.keys(),
+                context.keysets(cluster),
+                context.configuration().keys().providers().values().stream()
                         .filter(KeyProviderSettings.InKmip.class::isInstance)
-                        .map(kmip -> site.kmip((KeyProviderSettings.InKmip) kmip))
+                        .map(kmip -> context.kmip((KeyProviderSettings.InKmip) kmip))
                         .toList(),
-                site.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
-                new ServerAccess(site.postgres(), () -> site.connection(cluster), site.files(), site.clock()),
+                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                new ServerAccess(
+                        context.postgres(), () -> context.connection(cluster), context.files(), context.clock()),
                 request.schedule(),
                 request.archiveCommand(),
                 request.deadline(),
@@ -73,23 +74,23 @@ public final class CheckOperation {
     }
 
     private CheckedRepository repository(RepositorySettings repository) {
-        ObjectStore store = site.store(cluster, repository);
+        ObjectStore store = context.store(cluster, repository);
         return CheckedRepository.of(
                 repository.name(),
                 repository.requirement(),
                 repository.place(),
                 new KeyRoot(repository.name(), repository.requirement(), store),
-                site.repositories(cluster).open(repository.name(), repository.requirement(), store));
+                context.repositories(cluster).open(repository.name(), repository.requirement(), store));
     }
 
     private Tools tools() {
         return new Tools(
                 "tidemark " + ProductVersion.text(),
                 System.getProperty("user.name", "?"),
-                site.clock(),
-                site.random(),
-                site.cpu(),
-                site.files(),
-                site.cpu());
+                context.clock(),
+                context.random(),
+                context.cpu(),
+                context.files(),
+                context.cpu());
     }
 }

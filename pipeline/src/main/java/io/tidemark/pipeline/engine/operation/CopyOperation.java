@@ -6,7 +6,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.maintenance.copy.Copy;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
 
 /** Copies what one repository of a cluster lacks from another one. The result says what was copied, and what could not be. */
 public final class CopyOperation {
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
 
     /**
@@ -60,8 +60,8 @@ public final class CopyOperation {
         }
     }
 
-    public CopyOperation(Site site, ClusterSettings cluster) {
-        this.site = site;
+    public CopyOperation(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -73,7 +73,7 @@ public final class CopyOperation {
      */
     public Mono<CopyReport> opened(Request request, Function<Ready, Mono<CopyReport>> work) {
         return Mono.usingWhen(
-                site.open(cluster, request.to()),
+                context.open(cluster, request.to()),
                 to -> Mono.usingWhen(
                         firstThatOpens(request.from()),
                         from -> work.apply(new Ready(copy(), from, to, request.share())),
@@ -84,10 +84,10 @@ public final class CopyOperation {
     /** Returns the object that copies, for a caller that has opened the repositories itself. */
     public Copy copy() {
         return new Copy(
-                site.keysets(cluster),
-                new Compress(site.configuration().compression().level(), site.cpu()),
+                context.keysets(cluster),
+                new Compress(context.configuration().compression().level(), context.cpu()),
                 "tidemark " + ProductVersion.text(),
-                site.clock());
+                context.clock());
     }
 
     private Mono<Repository> firstThatOpens(List<RepositorySettings> sources) {
@@ -95,7 +95,7 @@ public final class CopyOperation {
             List<Throwable> failures = new ArrayList<>();
             return Flux.fromIterable(sources)
                     .transform(inTurn(
-                            settings -> site.open(cluster, settings).onErrorResume(failure -> {
+                            settings -> context.open(cluster, settings).onErrorResume(failure -> {
                                 failures.add(failure);
                                 return Mono.empty();
                             }),

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
@@ -27,11 +27,11 @@ import reactor.core.publisher.Mono;
 
 /** Applies the retention policy of a cluster to its repositories, and holds or releases single backups. */
 public final class ExpireOperation {
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
 
-    public ExpireOperation(Site site, ClusterSettings cluster) {
-        this.site = site;
+    public ExpireOperation(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -42,7 +42,8 @@ public final class ExpireOperation {
 
     private RetentionPolicy policy(String repository) {
         return RetentionPolicy.of(
-                cluster, site.configuration().repositories(List.of(repository)).get(0));
+                cluster,
+                context.configuration().repositories(List.of(repository)).get(0));
     }
 
     /**
@@ -55,7 +56,7 @@ public final class ExpireOperation {
 
     /** Applies the policy to a repository that is open. */
     public Mono<ExpiryReport> run(Repository repository, Expiry.Mode mode) {
-        return new Expiry(policy(repository.name()), compress(), tool(), site.clock(), mode).run(repository);
+        return new Expiry(policy(repository.name()), compress(), tool(), context.clock(), mode).run(repository);
     }
 
     /**
@@ -92,11 +93,11 @@ public final class ExpireOperation {
                     List<Throwable> failures = new ArrayList<>();
                     Flux<String> recorded = Flux.defer(() -> opened.isEmpty()
                             ? Flux.empty()
-                            : new Abandonment(compress(), tool(), site.clock())
+                            : new Abandonment(compress(), tool(), context.clock())
                                     .record(opened, system, timeline, decision));
                     return Flux.fromIterable(repositories)
                             .transform(inTurn(
-                                    settings -> site.open(cluster, settings)
+                                    settings -> context.open(cluster, settings)
                                             .doOnNext(opened::add)
                                             .doOnError(failures::add)
                                             .onErrorComplete(),
@@ -114,7 +115,7 @@ public final class ExpireOperation {
             return Flux.fromIterable(repositories)
                     .transform(inTurn(
                             settings -> Mono.usingWhen(
-                                            site.open(cluster, settings),
+                                            context.open(cluster, settings),
                                             work,
                                             opened -> Mono.fromRunnable(opened::close))
                                     .onErrorResume(failure -> {
@@ -130,11 +131,11 @@ public final class ExpireOperation {
     }
 
     private Holds holds() {
-        return new Holds(compress(), tool(), site.clock());
+        return new Holds(compress(), tool(), context.clock());
     }
 
     private Compress compress() {
-        return new Compress(site.configuration().compression().level(), site.cpu());
+        return new Compress(context.configuration().compression().level(), context.cpu());
     }
 
     private static String tool() {

@@ -5,7 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -22,7 +22,7 @@ public final class OpenedRepositories {
     /** Time limit for opening an optional repository. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
     private final LeftOut leftOut;
 
@@ -32,8 +32,8 @@ public final class OpenedRepositories {
         void tell(String repository, Throwable why);
     }
 
-    public OpenedRepositories(Site site, ClusterSettings cluster, LeftOut leftOut) {
-        this.site = site;
+    public OpenedRepositories(CommandContext context, ClusterSettings cluster, LeftOut leftOut) {
+        this.context = context;
         this.cluster = cluster;
         this.leftOut = leftOut;
     }
@@ -46,7 +46,7 @@ public final class OpenedRepositories {
     public Mono<List<Repository>> open() {
         return Mono.defer(() -> {
             List<Repository> opened = new ArrayList<>();
-            return Flux.fromIterable(site.configuration().repositories(List.of()))
+            return Flux.fromIterable(context.configuration().repositories(List.of()))
                     .transform(inTurn(settings -> open(settings, opened)))
                     .then(Mono.<List<Repository>>fromSupplier(() -> requireOne(opened)))
                     .doOnError(error -> opened.forEach(Repository::close))
@@ -60,7 +60,7 @@ public final class OpenedRepositories {
     }
 
     private Mono<Void> open(RepositorySettings settings, List<Repository> opened) {
-        Mono<Void> opening = inTime(settings, site.open(cluster, settings), site.cpu())
+        Mono<Void> opening = inTime(settings, context.open(cluster, settings), context.cpu())
                 .doOnNext(repository -> add(repository, opened))
                 .then();
         return settings.required()

@@ -7,7 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
 
 /** Restores a cluster into a new data directory: makes a plan, and carries it out. */
 public final class RestoreOperation {
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
 
     /**
@@ -86,8 +86,8 @@ public final class RestoreOperation {
         }
     }
 
-    public RestoreOperation(Site site, ClusterSettings cluster) {
-        this.site = site;
+    public RestoreOperation(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
     }
 
@@ -111,7 +111,7 @@ public final class RestoreOperation {
      *     with that of the first one
      */
     public Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement) {
-        List<RepositorySettings> repositories = site.configuration().repositories(request.repositories()).stream()
+        List<RepositorySettings> repositories = context.configuration().repositories(request.repositories()).stream()
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
         boolean hasRequired = repositories.get(0).requirement() == Requirement.REQUIRED;
@@ -138,7 +138,7 @@ public final class RestoreOperation {
     private Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement, RepositorySettings settings) {
         return Mono.usingWhen(
                 opening(request, settings),
-                opened -> TurningPointSearch.find(opened, request.asked(), statement, site.cpu()),
+                opened -> TurningPointSearch.find(opened, request.asked(), statement, context.cpu()),
                 opened -> Mono.fromRunnable(opened::close));
     }
 
@@ -154,13 +154,13 @@ public final class RestoreOperation {
 
     private Ready ready(Request request, List<Repository> opened) {
         Restore restore = new Restore(
-                site.clock(),
-                site.cpu(),
-                site.files(),
+                context.clock(),
+                context.cpu(),
+                context.files(),
                 new RestoreCommandLine(request.launcher(), () -> options(request, opened)),
                 keySources(),
-                reading(site.configuration()),
-                site.events());
+                reading(context.configuration()),
+                context.events());
         return new Ready(restore, request.asked(), offers(request, opened));
     }
 
@@ -190,11 +190,11 @@ public final class RestoreOperation {
      */
     private KeySources keySources() {
         return new KeySources(
-                site.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
-                site.configuration().keys().providers(),
-                name -> site.keys().provider(name),
-                site.random(),
-                site.files());
+                context.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
+                context.configuration().keys().providers(),
+                name -> context.keys().provider(name),
+                context.random(),
+                context.files());
     }
 
     private static Restore.Reading reading(Configuration configuration) {
@@ -208,7 +208,7 @@ public final class RestoreOperation {
 
     private List<Restore.Offer> offers(Request request, List<Repository> opened) {
         List<Restore.Offer> offers = new ArrayList<>();
-        for (RepositorySettings settings : site.configuration().repositories(request.repositories())) {
+        for (RepositorySettings settings : context.configuration().repositories(request.repositories())) {
             offers.add(new Restore.Offer(
                     settings.name(),
                     settings.requirement(),
@@ -218,9 +218,9 @@ public final class RestoreOperation {
     }
 
     private Mono<Repository> opening(Request request, RepositorySettings settings) {
-        RepositoryAccess access = site.repositories(cluster);
+        RepositoryAccess access = context.repositories(cluster);
         RootExpectation root = request.root();
         return (root == null ? access : access.withRoot(root))
-                .open(settings.name(), settings.requirement(), site.store(cluster, settings));
+                .open(settings.name(), settings.requirement(), context.store(cluster, settings));
     }
 }

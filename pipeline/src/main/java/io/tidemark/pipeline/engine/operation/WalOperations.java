@@ -9,7 +9,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.Requirement;
-import io.tidemark.pipeline.engine.Site;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -18,14 +18,14 @@ import java.util.List;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
 public final class WalOperations {
-    private final Site site;
+    private final CommandContext context;
     private final ClusterSettings cluster;
     private final EventLog events;
 
-    public WalOperations(Site site, ClusterSettings cluster) {
-        this.site = site;
+    public WalOperations(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
         this.cluster = cluster;
-        this.events = site.events().ofCluster(cluster.name());
+        this.events = context.events().ofCluster(cluster.name());
     }
 
     /** Which repositories an archiver writes to. */
@@ -38,8 +38,8 @@ public final class WalOperations {
 
     /** Builds an archiver. Blocks, since the default name of a node depends on the real path of the data directory. */
     public WalArchiver archiver(Origin origin, Reach reach) {
-        Configuration configuration = site.configuration();
-        MemoryDirectory memory = site.keys().memory(events);
+        Configuration configuration = context.configuration();
+        MemoryDirectory memory = context.keys().memory(events);
         return new WalArchiver(
                 repositories(List.of()).stream()
                         .filter(repository -> reach == Reach.ALL || repository.requirement() == Requirement.REQUIRED)
@@ -47,13 +47,13 @@ public final class WalOperations {
                 origin,
                 serverKeys(origin),
                 new WalArchiver.Settings(
-                        site.node(cluster, origin.directory()),
+                        context.node(cluster, origin.directory()),
                         "tidemark " + ProductVersion.text(),
                         configuration.archivePush().deadline()),
-                new Compress(configuration.compression().level(), site.cpu()),
+                new Compress(configuration.compression().level(), context.cpu()),
                 new WalArchiver.Memory(memory, memory, memory, memory),
-                site.clock(),
-                site.files(),
+                context.clock(),
+                context.files(),
                 events);
     }
 
@@ -63,15 +63,15 @@ public final class WalOperations {
                 repositories(repositories),
                 origin,
                 serverKeys(origin),
-                site.configuration().archiveGet(),
-                site.files(),
-                site.random(),
+                context.configuration().archiveGet(),
+                context.files(),
+                context.random(),
                 events);
     }
 
     private List<ConfiguredRepository> repositories(List<String> names) {
-        return site.configuration().repositories(names).stream()
-                .map(repository -> site.archive(cluster, repository))
+        return context.configuration().repositories(names).stream()
+                .map(repository -> context.archive(cluster, repository))
                 .toList();
     }
 
@@ -79,7 +79,7 @@ public final class WalOperations {
         return new ServerKeys(
                 origin,
                 cluster.tde(),
-                () -> site.principalKeys(StandIns.of(cluster.tde().providers()), origin.directory()),
-                site.files());
+                () -> context.principalKeys(StandIns.of(cluster.tde().providers()), origin.directory()),
+                context.files());
     }
 }

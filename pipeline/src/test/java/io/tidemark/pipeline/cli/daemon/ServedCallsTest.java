@@ -2,15 +2,17 @@ package io.tidemark.pipeline.cli.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.command.ExitCode;
-import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.Service;
+import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.event.EventLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,7 +56,7 @@ final class ServedCallsTest {
     void open() throws IOException {
         file = directory.resolve("tidemark.yaml");
         write(directory.resolve("repo"));
-        service = new InForce<>(new Service(engine, read(), EventLog.silent()));
+        service = new InForce<>(new Service(context()));
         calls = new ServedCalls(service, new FileNotes(EventLog.silent()), engine.files());
     }
 
@@ -72,9 +74,13 @@ final class ServedCallsTest {
                 """.formatted(directory, repository));
     }
 
-    private Configuration read() {
-        return ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory)
-                .configuration();
+    private CommandContext context() {
+        return new TestCommands(directory)
+                .context(engine, EventLog.silent())
+                .with(
+                        ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory),
+                        Occasion.SERVICE,
+                        EventLog.silent());
     }
 
     private CallOutcome answer(Map<String, String> environment, String... words) {
@@ -119,7 +125,7 @@ final class ServedCallsTest {
 
         write(directory.resolve("another"));
         assertThat(push()).isInstanceOf(CallOutcome.Declined.class);
-        service.replace(new Service(engine, read(), EventLog.silent()));
+        service.replace(new Service(context()));
 
         assertThat(push()).isInstanceOf(CallOutcome.Ended.class);
     }

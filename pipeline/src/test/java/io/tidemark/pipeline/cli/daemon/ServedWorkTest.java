@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.archive.ArchiveBench;
+import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
@@ -104,7 +105,10 @@ final class ServedWorkTest {
 
     private ServedWork work(Kind kind) {
         ServedWork work = new ServedWork(
-                kind, engine, List.of(), event -> events.add(event.kind().code()));
+                kind,
+                new TestCommands(directory)
+                        .context(engine, event -> events.add(event.kind().code())),
+                List.of());
         work.configure(ConfigurationReader.read(file.toString(), List.of(), Map.of(), directory));
         return work;
     }

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,11 +20,11 @@ final class ConfigImportCommandTest {
     @TempDir
     Path directory;
 
-    private TestWorkbench bench;
+    private TestCommands bench;
 
     @BeforeEach
     void open() throws IOException {
-        bench = new TestWorkbench(directory);
+        bench = new TestCommands(directory);
         Files.writeString(directory.resolve("pgbackrest.conf"), """
                 [global]
                 repo1-path=/var/lib/pgbackrest
@@ -36,11 +35,6 @@ final class ConfigImportCommandTest {
                 """);
         Files.writeString(
                 directory.resolve("postgresql.conf"), "archive_command = 'pgbackrest --stanza=main archive-push %p'\n");
-    }
-
-    @AfterEach
-    void close() {
-        bench.close();
     }
 
     @Test

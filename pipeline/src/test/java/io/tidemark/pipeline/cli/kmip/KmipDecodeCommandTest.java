@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.cli.Commands;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Invocation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,16 +37,11 @@ final class KmipDecodeCommandTest {
     @TempDir
     Path directory;
 
-    private TestWorkbench bench;
+    private TestCommands bench;
 
     @BeforeEach
     void open() {
-        bench = new TestWorkbench(directory);
-    }
-
-    @AfterEach
-    void close() {
-        bench.close();
+        bench = new TestCommands(directory);
     }
 
     @Test
@@ -85,7 +80,8 @@ final class KmipDecodeCommandTest {
             KmipDecodeCommand command = (KmipDecodeCommand) Commands.parse(args).verb();
             command.input = new ByteArrayInputStream(MESSAGE.getBytes(StandardCharsets.US_ASCII));
 
-            assertThat(command.run(bench).block()).isEqualTo(ExitCode.DONE);
+            assertThat(bench.run(new Invocation(command, Commands.parse(args).options())))
+                    .isEqualTo(ExitCode.DONE);
         }
         assertThat(bench.said()).isEqualTo(TREE.repeat(3));
     }

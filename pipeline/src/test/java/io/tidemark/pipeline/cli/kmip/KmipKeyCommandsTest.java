@@ -11,7 +11,7 @@ import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.message.attribute.State;
 import io.tidemark.kmip.testing.Dialect;
 import io.tidemark.kmip.testing.Reply;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;

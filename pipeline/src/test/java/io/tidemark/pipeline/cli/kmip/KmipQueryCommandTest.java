@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import io.tidemark.kmip.testing.Dialect;
 import io.tidemark.kmip.testing.ServerTls;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -122,11 +122,10 @@ final class KmipQueryCommandTest {
 
     @Test
     void whichServerAndWhichKey_mustBeClear() {
-        try (TestWorkbench bench = new TestWorkbench(directory)) {
-            assertThat(bench.run("kmip", "query"))
-                    .extracting(Ended::code, ended -> ended.err().contains("no key service is configured"))
-                    .containsExactly(ExitCode.USAGE, true);
-        }
+        TestCommands bench = new TestCommands(directory);
+        assertThat(bench.run("kmip", "query"))
+                .extracting(Ended::code, ended -> ended.err().contains("no key service is configured"))
+                .containsExactly(ExitCode.USAGE, true);
         KmsUnderTest kms = kms(Dialect.COSMIAN);
         assertThat(kms.run("query", "--provider", "kms").code()).isEqualTo(ExitCode.DONE);
         assertThat(kms.run("query", "--provider", "other").err()).contains("there is no provider \"other\"");

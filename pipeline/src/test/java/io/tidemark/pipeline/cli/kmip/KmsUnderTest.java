@@ -9,8 +9,8 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,14 +31,14 @@ final class KmsUnderTest implements AutoCloseable {
     final ScriptedKms kms;
     final ScriptedKmipServer server;
     private final Pki pki;
-    private final TestWorkbench bench;
+    private final TestCommands bench;
     private String client = "client-alice";
 
     KmsUnderTest(Path directory, Dialect dialect) {
         this.pki = Pki.in(made(directory.resolve("pki")));
         this.kms = new ScriptedKms(dialect);
         this.server = ScriptedKmipServer.start(pki, ServerTls.good(), kms);
-        this.bench = new TestWorkbench(directory);
+        this.bench = new TestCommands(directory);
     }
 
     private static Path made(Path directory) {
@@ -89,7 +89,7 @@ final class KmsUnderTest implements AutoCloseable {
 
     @Override
     public void close() {
-        bench.close();
+
         server.close();
     }
 }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.TdeSet;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,11 +33,6 @@ final class TdeChangeProviderCommandTest {
     void open() {
         place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
         before = place.get(FILE);
-    }
-
-    @AfterEach
-    void close() {
-        place.close();
     }
 
     private Ended change(String... more) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.crypto.tde.TdeSet;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.postgres.PageChecksum;
 import io.tidemark.pipeline.wal.WalFixtures;
@@ -20,7 +20,6 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,11 +46,6 @@ final class TdeChecksumsCommandTest {
         place.put("base/5/2619.1", second(set.expected("16432")));
         place.put("base/5/PG_VERSION", new byte[] {'1', '7'});
         place.put("pg_tblspc/16500/PG_17_202406281/5/2620", set.expected("16432"));
-    }
-
-    @AfterEach
-    void close() {
-        place.close();
     }
 
     /** Returns the same pages with the checksums that they have in the relation's second file. */

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli.tde;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.TdeSet;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,16 +41,15 @@ final class TdeDamagedKeysTest {
     @MethodSource("sets")
     void wal_underDamagedKeys_isTheRightOneOrNone(TdeSet set) throws IOException {
         byte[] plain = TdeWorkplace.madeSegment();
-        try (TdeWorkplace place = new TdeWorkplace(directory, set)) {
-            place.put(TdeWorkplace.SEGMENT, plain);
-            place.tde("encrypt-wal", TdeWorkplace.SEGMENT, "--output", "closed");
+        TdeWorkplace place = new TdeWorkplace(directory, set);
+        place.put(TdeWorkplace.SEGMENT, plain);
+        place.tde("encrypt-wal", TdeWorkplace.SEGMENT, "--output", "closed");
 
-            everyDamage(
-                    place,
-                    "pg_tde/wal_keys",
-                    plain,
-                    () -> place.tde("decrypt-wal", "closed", "--name", TdeWorkplace.SEGMENT, "--output", "out"));
-        }
+        everyDamage(
+                place,
+                "pg_tde/wal_keys",
+                plain,
+                () -> place.tde("decrypt-wal", "closed", "--name", TdeWorkplace.SEGMENT, "--output", "out"));
     }
 
     @ParameterizedTest
@@ -60,15 +59,14 @@ final class TdeDamagedKeysTest {
                 .filter(file -> !Arrays.equals(set.file("rel/" + file), set.expected(file)))
                 .findFirst()
                 .orElseThrow();
-        try (TdeWorkplace place = new TdeWorkplace(directory, set)) {
-            place.put("base/5/" + name, set.file("rel/" + name));
+        TdeWorkplace place = new TdeWorkplace(directory, set);
+        place.put("base/5/" + name, set.file("rel/" + name));
 
-            everyDamage(
-                    place,
-                    "pg_tde/5_keys",
-                    set.expected(name),
-                    () -> place.tde("decrypt-relation", "base/5/" + name, "--output", "out"));
-        }
+        everyDamage(
+                place,
+                "pg_tde/5_keys",
+                set.expected(name),
+                () -> place.tde("decrypt-relation", "base/5/" + name, "--output", "out"));
     }
 
     private static void everyDamage(TdeWorkplace place, String file, byte[] right, Attempt attempt) throws IOException {

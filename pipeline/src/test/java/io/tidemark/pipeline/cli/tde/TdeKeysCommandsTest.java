@@ -9,7 +9,7 @@ import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.crypto.tde.keys.KeyRingEntry;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,32 +33,30 @@ final class TdeKeysCommandsTest {
     @ParameterizedTest
     @MethodSource("sets")
     void keys_ofAServer_areThoseOfTheManifest_andNeverTheirBytes(TdeSet set) {
-        try (TdeWorkplace place = new TdeWorkplace(directory, set)) {
-            Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per", "--json");
-            Ended text = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
+        TdeWorkplace place = new TdeWorkplace(directory, set);
+        Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per", "--json");
+        Ended text = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
 
-            assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.DONE);
-            assertThat(text.code()).isEqualTo(ExitCode.DONE);
-            JsonObject json = JsonParser.parseString(ended.out()).getAsJsonObject();
-            assertThat(list(json, "ranges"))
-                    .extracting(
-                            range -> text(range, "type") + " " + text(range, "timeline") + " " + text(range, "start"))
-                    .containsExactlyElementsOf(set.manifest("wal_ranges").stream()
-                            .map(range -> text(range, "type") + " " + text(range, "start_tli") + " "
-                                    + text(range, "start_lsn"))
-                            .toList());
-            JsonObject relations = list(json, "files").stream()
-                    .filter(file -> text(file, "file").equals("5_keys"))
-                    .findFirst()
-                    .orElseThrow();
-            assertThat(list(relations, "relations"))
-                    .extracting(relation -> text(relation, "relation"))
-                    .containsExactlyElementsOf(set.manifest("relation_keys").stream()
-                            .filter(key -> text(key, "type").equals("key"))
-                            .map(key -> text(key, "rel"))
-                            .toList());
-            assertPrincipalKeys(set, json, ended.out() + text.out());
-        }
+        assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.DONE);
+        assertThat(text.code()).isEqualTo(ExitCode.DONE);
+        JsonObject json = JsonParser.parseString(ended.out()).getAsJsonObject();
+        assertThat(list(json, "ranges"))
+                .extracting(range -> text(range, "type") + " " + text(range, "timeline") + " " + text(range, "start"))
+                .containsExactlyElementsOf(set.manifest("wal_ranges").stream()
+                        .map(range ->
+                                text(range, "type") + " " + text(range, "start_tli") + " " + text(range, "start_lsn"))
+                        .toList());
+        JsonObject relations = list(json, "files").stream()
+                .filter(file -> text(file, "file").equals("5_keys"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(list(relations, "relations"))
+                .extracting(relation -> text(relation, "relation"))
+                .containsExactlyElementsOf(set.manifest("relation_keys").stream()
+                        .filter(key -> text(key, "type").equals("key"))
+                        .map(key -> text(key, "rel"))
+                        .toList());
+        assertPrincipalKeys(set, json, ended.out() + text.out());
     }
 
     private static void assertPrincipalKeys(TdeSet set, JsonObject json, String said) {
@@ -79,101 +77,93 @@ final class TdeKeysCommandsTest {
     @ParameterizedTest
     @MethodSource("sets")
     void providers_ofAServer_haveTheirOptionsAndTheKeysInUse(TdeSet set) {
-        try (TdeWorkplace place = new TdeWorkplace(directory, set)) {
-            Ended ended = place.run("tde", "providers", "pg_tde", "--keyring", "keyring.per", "--json");
+        TdeWorkplace place = new TdeWorkplace(directory, set);
+        Ended ended = place.run("tde", "providers", "pg_tde", "--keyring", "keyring.per", "--json");
 
-            assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.DONE);
-            List<JsonObject> providers =
-                    list(JsonParser.parseString(ended.out()).getAsJsonObject(), "providers");
-            assertThat(providers).singleElement().satisfies(provider -> {
-                assertThat(text(provider, "type")).isEqualTo("file");
-                assertThat(text(provider.getAsJsonObject("options"), "path")).contains("keyring");
-                assertThat(set.manifest("principal_keys"))
-                        .extracting(key -> text(key, "name"))
-                        .containsAll(provider.getAsJsonArray("keys").asList().stream()
-                                .map(JsonElement::getAsString)
-                                .toList());
-            });
-            assertThat(place.run("tde", "providers", "pg_tde", "--keyring", "lab=keyring.per")
-                            .out())
-                    .contains("lab", "global", "path=");
-        }
+        assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.DONE);
+        List<JsonObject> providers = list(JsonParser.parseString(ended.out()).getAsJsonObject(), "providers");
+        assertThat(providers).singleElement().satisfies(provider -> {
+            assertThat(text(provider, "type")).isEqualTo("file");
+            assertThat(text(provider.getAsJsonObject("options"), "path")).contains("keyring");
+            assertThat(set.manifest("principal_keys"))
+                    .extracting(key -> text(key, "name"))
+                    .containsAll(provider.getAsJsonArray("keys").asList().stream()
+                            .map(JsonElement::getAsString)
+                            .toList());
+        });
+        assertThat(place.run("tde", "providers", "pg_tde", "--keyring", "lab=keyring.per")
+                        .out())
+                .contains("lab", "global", "path=");
     }
 
     @Test
     void keys_withoutTheirPrincipalKey_areListedAndEndWithFive() throws IOException {
-        try (TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"))) {
-            place.put("other.per", TdeSet.bundled("aes256").file("keyring.per"));
+        TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
+        place.put("other.per", TdeSet.bundled("aes256").file("keyring.per"));
 
-            Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "other.per");
+        Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "other.per");
 
-            assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
-            assertThat(ended.out()).contains("basic-server-2", "stay closed", "00000001:0/900000  encrypted");
-        }
+        assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
+        assertThat(ended.out()).contains("basic-server-2", "stay closed", "00000001:0/900000  encrypted");
     }
 
     @Test
     void keys_ofADamagedFile_endInFour() throws IOException {
-        try (TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"))) {
-            byte[] cut = place.get("pg_tde/wal_keys");
-            place.put("pg_tde/wal_keys", Arrays.copyOf(cut, cut.length - 1));
+        TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
+        byte[] cut = place.get("pg_tde/wal_keys");
+        place.put("pg_tde/wal_keys", Arrays.copyOf(cut, cut.length - 1));
 
-            Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
+        Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
 
-            assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
-            assertThat(ended.out()).contains("damaged: pg_tde/wal_keys", "at byte", "12 relations");
-            assertThat(place.run("tde", "keys", "none").code()).isEqualTo(ExitCode.KEYS);
-        }
+        assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
+        assertThat(ended.out()).contains("damaged: pg_tde/wal_keys", "at byte", "12 relations");
+        assertThat(place.run("tde", "keys", "none").code()).isEqualTo(ExitCode.KEYS);
     }
 
     @Test
     void keys_ofWhichOneIsDamaged_areListed_andItsRelationIsNamed() throws IOException {
-        try (TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"))) {
-            byte[] keys = place.get("pg_tde/5_keys");
-            int entry = (int) TdeSet.bundled("basic")
-                    .relationKeys()
-                    .find(1663, 16445)
-                    .orElseThrow()
-                    .offset();
-            keys[entry + 70] ^= 1;
-            place.put("pg_tde/5_keys", keys);
+        TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
+        byte[] keys = place.get("pg_tde/5_keys");
+        int entry = (int) TdeSet.bundled("basic")
+                .relationKeys()
+                .find(1663, 16445)
+                .orElseThrow()
+                .offset();
+        keys[entry + 70] ^= 1;
+        place.put("pg_tde/5_keys", keys);
 
-            Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
+        Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
 
-            assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
-            assertThat(ended.out())
-                    .contains("12 relations", "4 ranges of WAL")
-                    .contains("damaged: pg_tde/5_keys: the key of relation base/5/16445 is damaged");
-        }
+        assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
+        assertThat(ended.out())
+                .contains("12 relations", "4 ranges of WAL")
+                .contains("damaged: pg_tde/5_keys: the key of relation base/5/16445 is damaged");
     }
 
     @Test
     void keys_ofANewerPgTde_endInThree_besideThoseThatAreKnown() throws IOException {
-        try (TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"))) {
-            byte[] newer = place.get("pg_tde/wal_keys");
-            newer[3] = 9;
-            place.put("pg_tde/wal_keys", newer);
+        TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
+        byte[] newer = place.get("pg_tde/wal_keys");
+        newer[3] = 9;
+        place.put("pg_tde/wal_keys", newer);
 
-            Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
+        Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "keyring.per");
 
-            assertThat(ended.code()).isEqualTo(ExitCode.NOT_IN_THIS_VERSION);
-            assertThat(ended.out()).contains("12 relations", "WEK version 9 is not known");
-        }
+        assertThat(ended.code()).isEqualTo(ExitCode.NOT_IN_THIS_VERSION);
+        assertThat(ended.out()).contains("12 relations", "WEK version 9 is not known");
     }
 
     @Test
     void standIns_thatContradictOrAreEmpty_areRefused() {
-        try (TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"))) {
-            assertThat(place.run("tde", "keys", "pg_tde", "--keyring", "a", "--keyring", "b")
-                            .code())
-                    .isEqualTo(ExitCode.USAGE);
-            assertThat(place.run("tde", "keys", "pg_tde", "--key-provider", "lab")
-                            .code())
-                    .isEqualTo(ExitCode.USAGE);
-            assertThat(place.run("tde", "keys", "pg_tde", "--key-provider", "lab=nobody")
-                            .err())
-                    .contains("nobody");
-        }
+        TdeWorkplace place = new TdeWorkplace(directory, TdeSet.bundled("basic"));
+        assertThat(place.run("tde", "keys", "pg_tde", "--keyring", "a", "--keyring", "b")
+                        .code())
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(place.run("tde", "keys", "pg_tde", "--key-provider", "lab").code())
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(place.run("tde", "keys", "pg_tde", "--key-provider", "lab=nobody")
+                        .err())
+                .contains("nobody");
     }
 
     private static List<JsonObject> list(JsonObject json, String name) {

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.crypto.tde.TdeSet;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.wal.MadeSegment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A directory with a copy of one set of pg_tde's files, {@code pg_tde/} and {@code keyring.per}. Commands run in it. */
-final class TdeWorkplace implements AutoCloseable {
+final class TdeWorkplace {
     /** This segment lies in the first range of every set, which is encrypted. */
     static final String SEGMENT = "000000010000000000000009";
 
     private final Path directory;
-    private final TestWorkbench bench;
+    private final TestCommands bench;
 
     TdeWorkplace(Path parent, TdeSet set) {
         try {
@@ -33,7 +33,7 @@ final class TdeWorkplace implements AutoCloseable {
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
-        this.bench = new TestWorkbench(directory);
+        this.bench = new TestCommands(directory);
     }
 
     static byte[] madeSegment() {
@@ -82,10 +82,5 @@ final class TdeWorkplace implements AutoCloseable {
 
     Path path(String file) {
         return directory.resolve(file);
-    }
-
-    @Override
-    public void close() {
-        bench.close();
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.pipeline.cli.TestWorkbench;
-import io.tidemark.pipeline.cli.TestWorkbench.Ended;
+import io.tidemark.pipeline.cli.TestCommands;
+import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.WalFixtures;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,19 +25,14 @@ final class WalInspectCommandTest {
     @TempDir
     Path directory;
 
-    private TestWorkbench bench;
+    private TestCommands bench;
 
     @BeforeEach
     void open() throws IOException {
-        bench = new TestWorkbench(directory);
+        bench = new TestCommands(directory);
         for (String segment : List.of(FIRST, SECOND)) {
             Files.write(directory.resolve(segment), WalFixtures.basic(segment));
         }
-    }
-
-    @AfterEach
-    void close() {
-        bench.close();
     }
 
     private Ended inspect(String... arguments) {

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.cli.command;
+package io.tidemark.pipeline.engine.console;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

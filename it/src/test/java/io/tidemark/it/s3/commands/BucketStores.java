@@ -1,20 +1,19 @@
 package io.tidemark.it.s3.commands;
 
-import io.tidemark.it.inprocess.InProcessCommand;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.Stores;
 import io.tidemark.sinks.ObjectStore;
 import java.util.UUID;
 import reactor.core.publisher.Mono;
 
-/** One command, on repositories in buckets. */
-final class BucketCommand extends InProcessCommand {
+/** The stores of commands whose repositories are in buckets. */
+final class BucketStores implements Stores {
     private final BucketConnections buckets;
 
-    BucketCommand(Surroundings surroundings, BucketConnections buckets) {
-        super(surroundings);
+    BucketStores(BucketConnections buckets) {
         this.buckets = buckets;
     }
 

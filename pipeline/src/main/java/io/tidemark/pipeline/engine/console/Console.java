@@ -1,7 +1,6 @@
-package io.tidemark.pipeline.cli.command;
+package io.tidemark.pipeline.engine.console;
 
-import io.tidemark.pipeline.cli.command.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.cli.text.Printable;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

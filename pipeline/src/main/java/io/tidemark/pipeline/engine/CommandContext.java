@@ -1,0 +1,311 @@
+package io.tidemark.pipeline.engine;
+
+import io.tidemark.pipeline.archive.ConfiguredRepository;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.config.NodeName;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.keys.ConfiguredKeys;
+import io.tidemark.pipeline.keys.KeyServers;
+import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.keys.TdeProviders;
+import io.tidemark.pipeline.keys.kmip.KmipService;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.PostgresClient;
+import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.tde.SegmentDecryption;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.decorator.Meter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Everything that a command works with: its options, its streams, its configuration, and the stores, keys and clients that this
+ * configuration names. Each part is built when it is first needed, so that a command loads only the classes that it uses. Operations
+ * pass the parts on to the classes that do the work; those never see the context.
+ */
+public final class CommandContext {
+    private final Engine engine;
+    private final Caller caller;
+    private final Occasion occasion;
+    private final Supplier<EventLog> log;
+    private final ConfiguredStores configured;
+    private Stores stores;
+
+    /** Written by the command's thread, and read by that of {@code Main}. */
+    private volatile @Nullable EffectiveConfiguration effective;
+
+    private @Nullable EventLog events;
+    private @Nullable ConfiguredKeys keys;
+    private @Nullable KeyServers keyServers;
+
+    /**
+     * How a command was called.
+     *
+     * @param workingDirectory where relative paths on the command line start
+     * @param installation where this Tidemark is installed; asked for only by commands that need it
+     */
+    public record Caller(
+            GlobalOptions options,
+            Console console,
+            Path workingDirectory,
+            Supplier<Product.Installation> installation) {}
+
+    /** @param log asked for once, when the first part needs it */
+    public CommandContext(Engine engine, Caller caller, Occasion occasion, Supplier<EventLog> log) {
+        this.engine = engine;
+        this.caller = caller;
+        this.occasion = occasion;
+        this.log = log;
+        this.configured = new ConfiguredStores(this, occasion);
+        this.stores = configured;
+    }
+
+    /** Returns a context in the same process for another configuration, with stores and keys of its own. The daemon needs that. */
+    public CommandContext with(EffectiveConfiguration configuration, Occasion use, EventLog otherLog) {
+        CommandContext other = new CommandContext(engine, caller, use, () -> otherLog);
+        other.effective = configuration;
+        return other;
+    }
+
+    /** Returns a context for the same command that uses these stores instead of the configured ones. */
+    public CommandContext with(Stores given) {
+        CommandContext other = new CommandContext(engine, caller, occasion, log);
+        other.stores = given;
+        return other;
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    public GlobalOptions options() {
+        return caller.options();
+    }
+
+    public Console console() {
+        return caller.console();
+    }
+
+    public Path workingDirectory() {
+        return caller.workingDirectory();
+    }
+
+    public Product.Installation installation() {
+        return caller.installation().get();
+    }
+
+    /** Returns the configuration, with the origin of each value. The first call reads and checks it. */
+    public EffectiveConfiguration effective() {
+        EffectiveConfiguration known = effective;
+        if (known == null) {
+            known = ConfigurationReader.read(
+                    options().config(), options().set(), engine.environment(), workingDirectory());
+            effective = known;
+            known.remarks().forEach(remark -> console().err().println("tidemark: warning: " + remark));
+        }
+        return known;
+    }
+
+    public Configuration configuration() {
+        return effective().configuration();
+    }
+
+    /** Returns the configuration if the command has read it already. */
+    public Optional<Configuration> configurationIfRead() {
+        return Optional.ofNullable(effective).map(EffectiveConfiguration::configuration);
+    }
+
+    /** Returns the cluster that {@code --cluster} names, or the only one. */
+    public ClusterSettings cluster() {
+        return configuration().cluster(options().cluster());
+    }
+
+    public EventLog events() {
+        EventLog known = events;
+        if (known == null) {
+            known = log.get();
+            events = known;
+        }
+        return known;
+    }
+
+    public Clock clock() {
+        return engine.clock();
+    }
+
+    public SecureRandom random() {
+        return engine.random();
+    }
+
+    /** Returns the threads for compression and cryptography, as many as {@code limits.workers}. */
+    public Scheduler cpu() {
+        return engine.cpu(configuration().limits());
+    }
+
+    /** Returns the threads for calls that block, and for time limits: {@link FileThreads}. */
+    public Scheduler files() {
+        return engine.files();
+    }
+
+    /** See {@link Stores#store}. */
+    public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
+        return stores.store(cluster, repository);
+    }
+
+    /** See {@link Stores#newRoot}. */
+    public Mono<ObjectStore> newRoot(ClusterSettings cluster, RepositorySettings repository) {
+        return stores.newRoot(cluster, repository);
+    }
+
+    /** Returns counters of all requests, by the names of the repositories. archive-push and archive-get do not count theirs. */
+    public Map<String, Meter> traffic() {
+        return configured.traffic();
+    }
+
+    /** Returns the keys that the configuration names. */
+    public synchronized ConfiguredKeys keys() {
+        if (keys == null) {
+            keys = new ConfiguredKeys(configuration().keys(), engine.environment(), random(), files(), keyServers());
+        }
+        return keys;
+    }
+
+    private synchronized KeyServers keyServers() {
+        if (keyServers == null) {
+            keyServers = new KeyServers(engine::loops, files(), random(), engine.environment(), this::events, clock());
+        }
+        return keyServers;
+    }
+
+    /** Returns the client of a KMIP server, without a connection yet. */
+    public KmipService kmip(KeyProviderSettings.InKmip settings) {
+        return new KmipService(settings, keyServers().kmipClients(), files());
+    }
+
+    /**
+     * Returns the access to the principal keys of the cluster's pg_tde.
+     *
+     * @param standIns key providers that are used instead of pg_tde's own ones
+     * @param dataDirectory where relative paths in pg_tde's files start; null if there is none
+     */
+    public PrincipalKeys principalKeys(TdeProviders.StandIns standIns, @Nullable Path dataDirectory) {
+        return new PrincipalKeys(new TdeProviders(standIns, keys(), keyServers(), dataDirectory, files())::of);
+    }
+
+    /** Does the same with the cluster's own settings. With {@code tde.state: off}, no principal key is asked for. */
+    public PrincipalKeys principalKeys(ClusterSettings cluster, @Nullable Path dataDirectory) {
+        if (cluster.tde().state() == TdeSettings.State.OFF) {
+            return new PrincipalKeys(provider -> {
+                throw new KeysFailed(
+                        "pg_tde's keys are not asked for", "cluster." + cluster.name() + ".tde.state is off");
+            });
+        }
+        return principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), dataDirectory);
+    }
+
+    /** Returns the access to the keyset with which the cluster's objects are sealed. */
+    public KeysetAccess keysets(ClusterSettings cluster) {
+        return keys().access(cluster, events());
+    }
+
+    /** Returns the object that opens the cluster's repositories. */
+    public RepositoryAccess repositories(ClusterSettings cluster) {
+        return occasion.isForOneFile()
+                ? new RepositoryAccess(keysets(cluster), cpu())
+                : new RepositoryAccess(
+                        keysets(cluster),
+                        cpu(),
+                        () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory())));
+    }
+
+    /** Opens one repository of the cluster; the subscriber closes it. */
+    public Mono<Repository> open(ClusterSettings cluster, RepositorySettings repository) {
+        return repositories(cluster).open(repository.name(), repository.requirement(), store(cluster, repository));
+    }
+
+    /** Returns a repository as archiving uses it: it is opened with each use, and may not be reachable. */
+    public ConfiguredRepository archive(ClusterSettings cluster, RepositorySettings repository) {
+        RepositoryAccess access = repositories(cluster);
+        String place = repository.place().of(cluster.name());
+        if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
+            // This shows now whether the libraries for buckets are installed, before anything is done.
+            configured.buckets();
+            // Certificates, credentials and host names may be on a server that does not answer. Then only this
+            // repository has to wait.
+            return new ConfiguredRepository(
+                    repository.name(),
+                    repository.requirement(),
+                    place + " at " + bucket.s3().endpoint(),
+                    Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()));
+        }
+        return new ConfiguredRepository(
+                repository.name(), repository.requirement(), place, opened(access, cluster, repository));
+    }
+
+    private Mono<Repository> opened(RepositoryAccess access, ClusterSettings cluster, RepositorySettings repository) {
+        return access.openRemembered(repository.name(), repository.requirement(), store(cluster, repository));
+    }
+
+    /** Returns the name of the node to which a data directory belongs: the configured name, or one made of host name and real path. */
+    public String node(ClusterSettings cluster, Path dataDirectory) {
+        if (cluster.node() != null) {
+            return cluster.node();
+        }
+        try {
+            String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+            return NodeName.of(host, dataDirectory.toRealPath());
+        } catch (IOException e) {
+            throw new UsageError("the node's default name needs the data directory " + dataDirectory + ": " + e, e);
+        }
+    }
+
+    /** Returns the client for PostgreSQL. Its threads start with the first call. */
+    public PostgresClient postgres() {
+        return new PostgresClient(engine.loops(), files(), random());
+    }
+
+    /** Returns how to connect to the cluster's server. Blocks if a service file has to be read. */
+    public ConnectionSettings connection(ClusterSettings cluster) {
+        return ConnectionSettings.parse(cluster.connection() == null ? "" : cluster.connection(), engine.environment());
+    }
+
+    /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */
+    public void close() {
+        closeKeyServers();
+        configured.close();
+    }
+
+    private synchronized void closeKeyServers() {
+        if (keyServers != null) {
+            keyServers.close();
+        }
+    }
+
+    /** Ends the threads of the process. Waits a moment for tasks that clean up, such as removing temporary files. Blocks. */
+    public void settle() {
+        engine.settle(this::closeKeyServers, configured::closeFlow);
+    }
+}

@@ -1,0 +1,146 @@
+package io.tidemark.pipeline.engine;
+
+import io.tidemark.pipeline.backup.BackupSettings;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.ReadOnlyStore;
+import io.tidemark.sinks.StoreCapabilities;
+import io.tidemark.sinks.decorator.Meter;
+import io.tidemark.sinks.decorator.RetryPolicy;
+import io.tidemark.sinks.local.LocalDirectoryStore;
+import io.tidemark.sinks.s3.PartMemory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Builds the stores of one configuration, with their retries, limits and counters. No other class does. */
+final class ConfiguredStores implements Stores {
+    /** Time limit for one part of an upload. After it, {@code RetryingStore} uploads the whole object again. */
+    private static final Duration PART_DEADLINE = Duration.ofMinutes(1);
+
+    private final CommandContext context;
+    private final Occasion occasion;
+    private @Nullable StoreFlow flow;
+    private @Nullable Buckets buckets;
+
+    ConfiguredStores(CommandContext context, Occasion occasion) {
+        this.context = context;
+        this.occasion = occasion;
+    }
+
+    @Override
+    public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
+        if (repository.place() instanceof RepositoryPlace.Directory place) {
+            return flowing(
+                    cluster,
+                    repository,
+                    LocalDirectoryStore.open(
+                            place.directory().resolve(cluster.name()), context.files(), context.random()));
+        }
+        RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
+        ObjectStore store = buckets().store(bucket, cluster.name());
+        String why = whyNotToWrite(cluster, bucket);
+        return flowing(cluster, repository, why == null ? store : new ReadOnlyStore(store, why));
+    }
+
+    @Override
+    public Mono<ObjectStore> newRoot(ClusterSettings cluster, RepositorySettings repository) {
+        if (repository.place() instanceof RepositoryPlace.Directory place) {
+            return LocalDirectoryStore.create(
+                            place.directory().resolve(cluster.name()),
+                            cluster.dataDirectory(),
+                            context.files(),
+                            context.random())
+                    .map(store -> flowing(cluster, repository, store));
+        }
+        RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
+        String why = whyNotToWrite(cluster, bucket);
+        return why == null
+                ? buckets().tried(bucket, cluster.name()).map(store -> flowing(cluster, repository, store))
+                : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
+    }
+
+    Buckets buckets() {
+        if (buckets == null) {
+            buckets = new Buckets(
+                    context.files(),
+                    context.clock(),
+                    context.random(),
+                    RetryPolicy.within(PART_DEADLINE),
+                    partBytes(),
+                    context.engine().environment());
+        }
+        return buckets;
+    }
+
+    /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
+    private long partBytes() {
+        long all = occasion == Occasion.COMMAND
+                ? BackupSettings.partBytes(
+                        MemoryBudget.bytesWithin(context.configuration().limits()))
+                : MemoryBudget.PARTS_OF_WAL;
+        return PartMemory.share(all, context.configuration().buckets().size());
+    }
+
+    /** Returns why this node may not write to the bucket; null if it may. */
+    private @Nullable String whyNotToWrite(ClusterSettings cluster, RepositoryPlace.Bucket bucket) {
+        String only = bucket.singleWriter();
+        if (only == null) {
+            return null;
+        }
+        Path dataDirectory = cluster.dataDirectory();
+        String node = cluster.node();
+        if (node == null && dataDirectory != null) {
+            node = context.node(cluster, dataDirectory);
+        }
+        return only.equals(node)
+                ? null
+                : "only node " + only + " may write there (s3.single-writer), this is "
+                        + (node == null ? "none: no data directory is configured" : node);
+    }
+
+    /**
+     * Adds retries, limits and counters to a store; one object for each repository and cluster. archive-push and archive-get
+     * add nothing to a directory without limits: they are started for each segment, and classes that are not loaded cost no
+     * time. Synchronized, since buckets are opened at the same time.
+     */
+    private synchronized ObjectStore flowing(
+            ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
+        boolean far = store.capabilities().durability() == StoreCapabilities.Durability.SERVICE;
+        if (occasion.isForOneFile() && !far && !context.configuration().limits().anyRate()) {
+            return store;
+        }
+        if (flow == null) {
+            flow = new StoreFlow(
+                    context.configuration().limits(),
+                    occasion.operationDeadline(context.configuration()),
+                    context.random(),
+                    context.events());
+        }
+        return flow.around(repository.name(), cluster.name(), store);
+    }
+
+    Map<String, Meter> traffic() {
+        return flow == null ? Map.of() : flow.meters();
+    }
+
+    /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */
+    void close() {
+        Buckets opened;
+        synchronized (this) {
+            opened = buckets;
+        }
+        if (opened != null) {
+            opened.close();
+        }
+    }
+
+    synchronized Mono<Void> closeFlow() {
+        return flow == null ? Mono.empty() : flow.close();
+    }
+}

@@ -1,0 +1,163 @@
+package io.tidemark.pipeline.json;
+
+import com.google.gson.ExclusionStrategy;
+import com.google.gson.FieldAttributes;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.TypeAdapter;
+import com.google.gson.TypeAdapterFactory;
+import com.google.gson.annotations.SerializedName;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.UtcTime;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.lang.reflect.RecordComponent;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes results as JSON. A record becomes an object with one field for each component, in their order, so <b>the names of its components
+ * are a promise to scripts</b>. Gson's {@code @SerializedName} gives a field another name.
+ *
+ * <p>Null is written as null. Times are written in UTC. The types of {@link #AS_TEXT} are written as their {@code toString()}. So are enums
+ * that have their own; for the others, {@code NOT_FOUND} becomes {@code not-found}.
+ */
+public final class Json {
+    private static final List<Class<?>> AS_TEXT = List.of(
+            Lsn.class, TimelineId.class, WalSegmentName.class, BackupLabel.class, SystemIdentifier.class, Path.class);
+
+    private static final Gson GSON = new GsonBuilder()
+            .serializeNulls()
+            .disableHtmlEscaping()
+            .setExclusionStrategies(new Hiding())
+            .registerTypeAdapterFactory(new Adapters())
+            .create();
+
+    private Json() {}
+
+    /** The field is left out if the component is null. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.RECORD_COMPONENT)
+    public @interface IfPresent {}
+
+    /** The fields of this component are written into the object that contains it; none if it is null. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.RECORD_COMPONENT)
+    public @interface Inline {}
+
+    /** The component is not written. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.FIELD)
+    public @interface Hidden {}
+
+    /** Returns the value as JSON, on one line. */
+    public static String of(Object value) {
+        return GSON.toJson(value);
+    }
+
+    private static final class Adapters implements TypeAdapterFactory {
+        @Override
+        public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> token) {
+            Class<?> type = token.getRawType();
+            if (type == Instant.class) {
+                return new Writing<>(time -> new JsonPrimitive(UtcTime.format((Instant) time)));
+            }
+            if (Enum.class.isAssignableFrom(type)) {
+                return new Writing<>(constant -> new JsonPrimitive(word((Enum<?>) constant)));
+            }
+            if (AS_TEXT.stream().anyMatch(text -> text.isAssignableFrom(type))) {
+                return new Writing<>(value -> new JsonPrimitive(value.toString()));
+            }
+            if (!type.isRecord()) {
+                return null;
+            }
+            TypeAdapter<T> plain = gson.getDelegateAdapter(this, token);
+            return new Writing<>(value -> arranged(type, plain.toJsonTree(value).getAsJsonObject()));
+        }
+
+        private static String word(Enum<?> constant) {
+            String text = constant.toString();
+            return text.equals(constant.name()) ? text.toLowerCase(Locale.ROOT).replace('_', '-') : text;
+        }
+
+        private static JsonObject arranged(Class<?> type, JsonObject fields) {
+            Set<String> inline = named(type, Inline.class);
+            Set<String> optional = named(type, IfPresent.class);
+            JsonObject result = new JsonObject();
+            fields.asMap().forEach((name, value) -> {
+                if (value.isJsonNull() && (inline.contains(name) || optional.contains(name))) {
+                    return;
+                }
+                if (inline.contains(name)) {
+                    result.asMap().putAll(value.getAsJsonObject().asMap());
+                } else {
+                    result.add(name, value);
+                }
+            });
+            return result;
+        }
+
+        private static Set<String> named(Class<?> type, Class<? extends Annotation> mark) {
+            return Stream.of(type.getRecordComponents())
+                    .filter(component -> component.isAnnotationPresent(mark))
+                    .map(Adapters::name)
+                    .collect(Collectors.toSet());
+        }
+
+        private static String name(RecordComponent component) {
+            SerializedName given = component.getAccessor().getAnnotation(SerializedName.class);
+            return given == null ? component.getName() : given.value();
+        }
+    }
+
+    private static final class Hiding implements ExclusionStrategy {
+        @Override
+        public boolean shouldSkipField(FieldAttributes field) {
+            return field.getAnnotation(Hidden.class) != null;
+        }
+
+        @Override
+        public boolean shouldSkipClass(Class<?> type) {
+            return false;
+        }
+    }
+
+    private static final class Writing<T> extends TypeAdapter<T> {
+        private final Function<T, JsonElement> tree;
+
+        Writing(Function<T, JsonElement> tree) {
+            this.tree = tree;
+        }
+
+        @Override
+        public void write(JsonWriter out, @Nullable T value) {
+            GSON.toJson(value == null ? JsonNull.INSTANCE : tree.apply(value), out);
+        }
+
+        @Override
+        public T read(JsonReader in) {
+            throw new UnsupportedOperationException("results are only written");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.tidemark.pipeline.cli;
+
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Invocation;
+import io.tidemark.pipeline.cli.text.ErrorText;
+import io.tidemark.pipeline.control.Await;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.Console.Sink;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.extras.demo.Product;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import reactor.core.Exceptions;
+
+/**
+ * Runs command lines in the test's process and keeps their output. Supports only commands that need no repository and no
+ * PostgreSQL server.
+ */
+public final class TestCommands {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final Path directory;
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final Console console = new Console(
+            new PrintStream(out, true, StandardCharsets.UTF_8),
+            Sink.OTHER,
+            new PrintStream(err, true, StandardCharsets.UTF_8),
+            Sink.OTHER,
+            Verbosity.NORMAL);
+
+    public TestCommands(Path directory) {
+        this.directory = directory;
+    }
+
+    /** The result of a command. */
+    public record Ended(ExitCode code, String out, String err) {}
+
+    /** Parses and runs a command line as the class Main does, and returns its exit code and output. */
+    public Ended run(String... args) {
+        out.reset();
+        err.reset();
+        ExitCode code;
+        try {
+            code = run(Commands.parse(args));
+        } catch (RuntimeException wrapped) {
+            Throwable failure = Exceptions.unwrap(wrapped);
+            code = ExitCode.of(failure);
+            console.err().println(ErrorText.of(failure));
+        }
+        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    /** Returns what was written to standard output since the last command began. */
+    public String said() {
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Runs a command that is already parsed. */
+    public ExitCode run(Invocation invocation) {
+        CommandContext context =
+                context(new Engine(Clock.systemUTC(), Map.of()), invocation.options(), EventLog.silent());
+        try {
+            return Await.sequential(() -> invocation.verb().run(context)).block(PATIENCE);
+        } finally {
+            context.settle();
+        }
+    }
+
+    /** Returns a context in this directory, for a test that runs a part of a command. */
+    public CommandContext context(Engine engine, EventLog events) {
+        return context(engine, new GlobalOptions(null, List.of(), null, Verbosity.NORMAL), events);
+    }
+
+    private CommandContext context(Engine engine, GlobalOptions options, EventLog events) {
+        Product.Installation installed =
+                new Product.Installation(Path.of("/opt/tidemark/bin/tidemark"), Path.of("/opt/tidemark/lib"));
+        return new CommandContext(
+                engine,
+                new CommandContext.Caller(options, console, directory, () -> installed),
+                Occasion.COMMAND,
+                () -> events);
+    }
+}
