@@ -11,6 +11,7 @@ import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -151,8 +152,8 @@ final class AbsenceProof {
     }
 
     private Mono<TimelineHistory> history(ObjectName name) {
-        return new StoredHistories(repository, system)
-                .read(name, historyOf(name).orElseThrow());
+        return StoredHistory.in(repository.objects(), name, historyOf(name).orElseThrow())
+                .map(StoredHistory::history);
     }
 
     private Answer gap(String why) {

@@ -3,10 +3,12 @@ package io.tidemark.pipeline.archive;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -32,6 +34,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -45,7 +48,7 @@ final class AsFoundWal implements AutoCloseable {
     private final Repository repository;
     private final SystemIdentifier system;
     private final EventLog events;
-    private final StoredHistories histories;
+    private final Function<TimelineId, Mono<TimelineHistory>> histories;
     private final AsFoundKeys keys;
 
     /** @param principals asked only if the repository has no internal keys of pg_tde */
@@ -53,7 +56,7 @@ final class AsFoundWal implements AutoCloseable {
         this.repository = repository;
         this.system = system;
         this.events = events;
-        this.histories = new StoredHistories(repository, system);
+        this.histories = timeline -> StoredHistory.orNone(repository.objects(), system, timeline);
         this.keys = new AsFoundKeys(new CaptureReader(repository.objects(), system), principals);
     }
 
@@ -107,7 +110,7 @@ final class AsFoundWal implements AutoCloseable {
 
     /** Returns the history of the segment's timeline. */
     Mono<TimelineHistory> history(AsFoundSegment found) {
-        return histories.of(found.segment().timeline());
+        return histories.apply(found.segment().timeline());
     }
 
     /**

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -92,11 +93,15 @@ final class LeftTimeline {
     }
 
     private Flux<TimelineHistory> histories(Repository repository) {
-        StoredHistories stored = new StoredHistories(repository, origin.system());
+
         return Flux.fromIterable(local.after(own.timeline()))
                 .concatWith(Flux.range(1, MOST_ASKED)
                         .transform(inTurn(
-                                next -> stored.of(TimelineId.of(own.timeline().number() + next)), 1)));
+                                next -> StoredHistory.orNone(
+                                        repository.objects(),
+                                        origin.system(),
+                                        TimelineId.of(own.timeline().number() + next)),
+                                1)));
     }
 
     /**
@@ -107,8 +112,7 @@ final class LeftTimeline {
     Mono<Boolean> hasNamesake(Repository repository) {
         return left == null || own.ancestors().isEmpty()
                 ? Mono.just(false)
-                : new StoredHistories(repository, origin.system())
-                        .of(own.timeline())
+                : StoredHistory.orNone(repository.objects(), origin.system(), own.timeline())
                         .map(stored -> !stored.ancestors().isEmpty() && !stored.equals(own));
     }
 }

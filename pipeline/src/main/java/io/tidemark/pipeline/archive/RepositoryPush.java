@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
@@ -70,8 +71,7 @@ final class RepositoryPush {
         if (file.name() instanceof WalFileName.Segment segment && unfinished != null && left != null) {
             otherwise = left.inside(segment.name(), repository).map(end -> unfinished(unfinished.get(), end));
         } else if (file.name() instanceof WalFileName.History history) {
-            otherwise = new StoredHistories(repository, system)
-                    .of(history.timeline())
+            otherwise = StoredHistory.orNone(repository.objects(), system, history.timeline())
                     .filter(known -> !known.ancestors().isEmpty())
                     .map(known -> Mono.fromRunnable(() -> events.report(
                             event(ArchiveEvent.HISTORY_KNOWN, ObjectNames.history(system, history.timeline()))

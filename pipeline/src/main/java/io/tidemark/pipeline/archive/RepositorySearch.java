@@ -8,6 +8,7 @@ import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -167,8 +168,8 @@ final class RepositorySearch {
     }
 
     private Mono<Answer> deliver(ObjectName name, Supplier<Flux<ByteBuf>> plaintext) {
-        Mono<TimelineHistory> history = Mono.defer(() -> new StoredHistories(repository, origin.system())
-                .of(request.file().timeline()));
+        Mono<TimelineHistory> history = Mono.defer(() -> StoredHistory.orNone(
+                repository.objects(), origin.system(), request.file().timeline()));
         return delivery.apply(new FoundFile(repository.name(), name, plaintext, history))
                 .thenReturn(new Answer.Found(repository.name()));
     }

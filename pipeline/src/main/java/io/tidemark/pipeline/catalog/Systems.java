@@ -114,7 +114,8 @@ public final class Systems {
         return store.list(prefix).next().map(StoredObject::name);
     }
 
-    private static Optional<SystemIdentifier> system(ObjectName name) {
+    /** Returns the system to which an object belongs; empty for keysets, the marker and the index. */
+    public static Optional<SystemIdentifier> system(ObjectName name) {
         int slash = name.value().indexOf('/');
         String part = slash < 0 ? "" : name.value().substring(0, slash);
         return SystemIdentifier.isDecimal(part) ? Optional.of(SystemIdentifier.parse(part)) : Optional.empty();

@@ -12,9 +12,9 @@ import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * An open repository that a restore reads from.
@@ -82,14 +82,14 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
     }
 
     /**
-     * Emits the period to which one cluster can be restored.
+     * Returns the period to which one cluster can be restored.
      *
      * @param system null for the cluster with the newest backup
      * @return empty if the repository has nothing of the cluster. Fails as the store does, and if a restore could not decide
      *     between timelines
      */
-    public Mono<Span> span(@Nullable SystemIdentifier system) {
-        return new SpanSearch(this).of(system);
+    public Optional<Span> span(@Nullable SystemIdentifier system) {
+        return SpanSearch.of(this, system).map(SpanSearch::span);
     }
 
     /** Returns the same repository, whose WAL is read with these keys where pg_tde still encrypts it. */

@@ -40,11 +40,11 @@ final class ExpiredHoldingsTest {
     void expiredBackup_isLeftOut_untilItsExpiryIsUndone() {
         repository.wal(1, 3, 7);
         mark(1);
-        assertThat(repository.source().span(null).block().lastBackup()).isEqualTo(FIRST);
+        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(FIRST);
         assertThat(lines(plan(request()))).contains("backup " + NEW + " has expired", "expire --undo");
 
         decide(1, Verdict.UNDO);
-        assertThat(repository.source().span(null).block().lastBackup()).isEqualTo(SECOND);
+        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(SECOND);
         assertThat(lines(plan(request()))).doesNotContain("has expired");
     }
 
@@ -62,7 +62,7 @@ final class ExpiredHoldingsTest {
         mark(1);
         decide(1, Verdict.REMOVE);
 
-        assertThat(repository.source().span(null).block().lastBackup()).isEqualTo(FIRST);
+        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(FIRST);
         assertThatThrownBy(() -> plan(of(NEW))).hasMessageContaining("has no backup " + NEW);
     }
 

@@ -4,9 +4,10 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.restore.history.SegmentRuns;
-import io.tidemark.pipeline.restore.history.Timelines;
-import io.tidemark.pipeline.restore.history.WalReach;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.time.Instant;
 import java.util.HashMap;
@@ -17,8 +18,8 @@ import java.util.TreeSet;
 public final class Wal {
     public static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
 
-    private final Map<TimelineId, SegmentRuns> runs = new HashMap<>();
-    private final Map<TimelineId, Timelines.Known> histories = new HashMap<>();
+    private final SegmentRuns runs = new SegmentRuns();
+    private final Map<TimelineId, StoredHistory> histories = new HashMap<>();
     private final TreeSet<TimelineId> backedUp = new TreeSet<>();
 
     public static TimelineId timeline(int number) {
@@ -31,7 +32,7 @@ public final class Wal {
 
     public Wal has(int timeline, long first, long last) {
         for (long number = first; number <= last; number++) {
-            runs.computeIfAbsent(timeline(timeline), t -> new SegmentRuns()).add(segment(timeline, number), 100);
+            runs.add(segment(timeline, number), 100);
         }
         return this;
     }
@@ -40,7 +41,7 @@ public final class Wal {
     public Wal history(int timeline, String begun, String text) {
         histories.put(
                 timeline(timeline),
-                new Timelines.Known(TimelineHistory.parse(timeline(timeline), text), Instant.parse(begun)));
+                new StoredHistory(TimelineHistory.parse(timeline(timeline), text), Instant.parse(begun)));
         return this;
     }
 

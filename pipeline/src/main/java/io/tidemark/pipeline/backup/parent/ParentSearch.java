@@ -1,13 +1,15 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
-import io.tidemark.pipeline.catalog.holdings.WholeBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
@@ -15,7 +17,6 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.StoreException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import reactor.core.publisher.Flux;
@@ -54,7 +55,7 @@ public final class ParentSearch {
      * @param now interrupted backups of the last days before this time are continued
      */
     public Mono<EarlierPages> search(Instant now) {
-        return WholeBackups.of(first, origin.system())
+        return sequential(new Inventory(first, origin.system())::keptBackups)
                 .flatMap(headers -> headers.isEmpty()
                         ? Mono.just(EarlierPages.none("there is no earlier backup"))
                         : history(origin.timeline()).flatMap(own -> best(headers, own)))
@@ -159,18 +160,6 @@ public final class ParentSearch {
     private Mono<TimelineHistory> history(TimelineId timeline) {
         return timeline.equals(TimelineId.FIRST)
                 ? Mono.just(TimelineHistory.none(timeline))
-                : first.smallFile(
-                                ObjectNames.history(origin.system(), timeline), TimelineHistory.MAX_BYTES, facts -> {})
-                        .map(content -> parsed(
-                                timeline,
-                                StandardCharsets.ISO_8859_1.decode(content).toString()));
-    }
-
-    private static TimelineHistory parsed(TimelineId timeline, String text) {
-        try {
-            return TimelineHistory.parse(timeline, text);
-        } catch (IllegalArgumentException e) {
-            throw new IntegrityFailed(timeline + ".history: " + e.getMessage(), e);
-        }
+                : StoredHistory.read(first, origin.system(), timeline).map(StoredHistory::history);
     }
 }

@@ -8,12 +8,11 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -45,7 +44,7 @@ public final class HistoryFiles {
      */
     public Mono<Void> put(TargetSet targets, TimelineId timeline, ByteBuffer content, String where) {
         return Mono.defer(() -> {
-            parse(timeline, content);
+            StoredHistory.parse(timeline, content);
             SealedBody body = SealedBody.ofBytes(
                     content,
                     digest -> Facts.of(Facts.HISTORY, digest, clock.instant(), settings.tool())
@@ -54,16 +53,6 @@ public final class HistoryFiles {
                     compress);
             return targets.put(ObjectNames.history(system, timeline), body, receipt -> requireSame(receipt, where));
         });
-    }
-
-    static TimelineHistory parse(TimelineId timeline, ByteBuffer content) {
-        try {
-            return TimelineHistory.parse(
-                    timeline,
-                    StandardCharsets.ISO_8859_1.decode(content.duplicate()).toString());
-        } catch (IllegalArgumentException e) {
-            throw new IntegrityFailed(timeline + ".history: " + e.getMessage(), e);
-        }
     }
 
     private static Mono<Void> requireSame(PutReceipt receipt, String where) {

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.backup.TargetSet;
 import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.online.ServerSession;
 import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -102,12 +102,8 @@ public final class ServerTimeline {
     }
 
     private Mono<TimelineHistory> history(BackupTarget target, TimelineId timeline) {
-        return target.objects()
-                .smallFile(
-                        ObjectNames.history(session.server().system(), timeline),
-                        TimelineHistory.MAX_BYTES,
-                        facts -> {})
-                .map(content -> HistoryFiles.parse(timeline, content))
+        return StoredHistory.read(target.objects(), session.server().system(), timeline)
+                .map(StoredHistory::history)
                 .onErrorResume(ObjectMissing.class, e -> Mono.empty())
                 // An object that Tidemark did not write says nothing about this server.
                 .onErrorResume(ForeignObject.class, e -> Mono.empty());

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -34,11 +33,11 @@ import reactor.core.publisher.Mono;
  */
 public final class BackupClosure {
     private final Repository repository;
-    private final SystemOf system;
+    private final Inventory system;
     private final Backup backup;
     private final ObjectStore looked;
 
-    public BackupClosure(Repository repository, SystemOf system, Backup backup) {
+    public BackupClosure(Repository repository, Inventory system, Backup backup) {
         this(repository, system, backup, repository.store());
     }
 
@@ -46,7 +45,7 @@ public final class BackupClosure {
      * @param repository where the manifest is read
      * @param looked the store that must have everything; it need not have the manifest yet
      */
-    public BackupClosure(Repository repository, SystemOf system, Backup backup, ObjectStore looked) {
+    public BackupClosure(Repository repository, Inventory system, Backup backup, ObjectStore looked) {
         this.repository = repository;
         this.system = system;
         this.backup = backup;

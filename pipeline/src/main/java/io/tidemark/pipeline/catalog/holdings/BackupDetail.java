@@ -1,7 +1,15 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +24,21 @@ public record BackupDetail(
         ManifestLine.@Nullable Footer footer,
         long storedBytes) {
 
-    /** Adds up lines. For one use and one thread. */
-    static final class Count {
-        private ManifestLine.@Nullable Header header;
-        private ManifestLine.@Nullable Footer footer;
-        private long storedBytes;
+    /** Reads the whole manifest of a backup; empty if the repository has no manifest of that label. */
+    public static Optional<BackupDetail> of(Repository repository, BackupLabel label) {
+        return awaitOptional(Systems.of(repository.store())
+                .transform(inTurn(system -> repository.store().stat(ObjectNames.manifest(system, label)), 1))
+                .next()
+                .flatMap(found -> ManifestReader.lines(
+                                repository.objects().file(found.name()), found.name() + " in " + repository)
+                        .reduce(new BackupDetail(label, null, null, 0), BackupDetail::with)));
+    }
 
-        void add(ManifestLine line) {
-            if (line instanceof ManifestLine.Header found) {
-                header = found;
-            } else if (line instanceof ManifestLine.Footer found) {
-                footer = found;
-            } else if (line instanceof ManifestLine.Pack pack) {
-                storedBytes += pack.objectLength();
-            }
-        }
-
-        BackupDetail result(BackupLabel label) {
-            return new BackupDetail(label, header, footer, storedBytes);
-        }
+    private BackupDetail with(ManifestLine line) {
+        return new BackupDetail(
+                label,
+                line instanceof ManifestLine.Header found ? found : header,
+                line instanceof ManifestLine.Footer found ? found : footer,
+                storedBytes + (line instanceof ManifestLine.Pack pack ? pack.objectLength() : 0));
     }
 }

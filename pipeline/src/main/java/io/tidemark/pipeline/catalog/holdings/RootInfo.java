@@ -1,15 +1,18 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.awaitList;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,57 +23,26 @@ import org.jspecify.annotations.Nullable;
  * @param generation number of the newest keyset
  * @param systems ascending by their digits
  */
-public record RootInfo(String cluster, String repository, int generation, List<SystemOf> systems) {
+public record RootInfo(String cluster, String repository, int generation, List<Inventory> systems) {
     public RootInfo {
         systems = List.copyOf(systems);
     }
 
-    /**
-     * The content that belongs to one system identifier.
-     *
-     * @param segmentSize from the facts of the first segment; null if there is none, or it cannot be read
-     * @param rivals number of files that came with other content than the stored ones
-     * @param rivalWal the WAL segments among them, by timeline
-     */
-    public record SystemOf(
-            SystemIdentifier system,
-            @Nullable WalSegmentSize segmentSize,
-            List<Timeline> timelines,
-            List<Backup> backups,
-            long rivals,
-            List<RivalWal> rivalWal) {
-        public SystemOf {
-            rivalWal = List.copyOf(rivalWal);
-            timelines = List.copyOf(timelines);
-            backups = List.copyOf(backups);
+    /** Reads all that a report or a maintenance run asks of each system: {@link Inventory#timelines}, {@link Inventory#backups} and the conflicting WAL. */
+    public static RootInfo of(Repository repository) {
+        List<Inventory> systems = new ArrayList<>();
+        for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
+            Inventory inventory = new Inventory(repository, system);
+            inventory.timelines();
+            inventory.backups();
+            inventory.rivalWal();
+            systems.add(inventory);
         }
-
-        /** Returns the newest segment of all timelines; null if there is no WAL. */
-        public @Nullable WalSegmentName lastSegment() {
-            return timelines.stream()
-                    .map(Timeline::last)
-                    .filter(Objects::nonNull)
-                    .max(WalSegmentName::compareTo)
-                    .orElse(null);
-        }
-
-        /**
-         * Returns how many segments this repository is behind another one.
-         *
-         * @param newest the newest segment of the other repository
-         * @return -1 if this cannot be computed, because the segments are on different timelines or their size is not known
-         */
-        public long segmentsBehind(WalSegmentName newest) {
-            WalSegmentName last = lastSegment();
-            return segmentSize == null
-                            || last == null
-                            || !last.timeline().equals(newest.timeline())
-                            || !last.fits(segmentSize)
-                            || !newest.fits(segmentSize)
-                    ? -1
-                    : Long.divideUnsigned(
-                            newest.start(segmentSize).distanceFrom(last.start(segmentSize)), segmentSize.bytes());
-        }
+        return new RootInfo(
+                repository.marker().cluster(),
+                repository.marker().repository(),
+                repository.keyring().generation(),
+                systems);
     }
 
     /**
@@ -130,6 +102,11 @@ public record RootInfo(String cluster, String repository, int generation, List<S
         /** Whether an incremental backup may build on this one: it is complete and not being removed. */
         public boolean isKept() {
             return state == State.COMPLETE && expiring == null;
+        }
+
+        Backup with(
+                State found, ManifestLine.@Nullable Header first, @Nullable String why, @Nullable Tombstone tombstone) {
+            return new Backup(label, first, found, why, storedBytes, packs, tombstone, held);
         }
     }
 

@@ -1,7 +1,7 @@
 /**
  * Says what a repository contains: its WAL, and its backups with the decisions about them.
- * Start with {@link io.tidemark.pipeline.catalog.holdings.RepositoryInventory}.
- * Flow: listings as streams -> a count for each system and timeline -> headers of manifests -> RootInfo.
+ * Start with {@link io.tidemark.pipeline.catalog.holdings.Inventory}, the one model that all commands use.
+ * Flow: listings as streams -> runs of segments and a count for each backup -> headers of manifests -> an Inventory for each system -> RootInfo.
  * Never proves that the objects are sound: {@code verify} does that.
  * Source: docs/FORMAT.md.
  */

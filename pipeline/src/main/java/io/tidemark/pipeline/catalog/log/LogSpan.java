@@ -18,6 +18,15 @@ public record LogSpan(WalSegmentName first, WalSegmentName last) {
         return first.timeline();
     }
 
+    public boolean contains(WalSegmentName segment) {
+        return first.compareTo(segment) <= 0 && segment.compareTo(last) <= 0;
+    }
+
+    /** Returns the number of segments. */
+    public long count(WalSegmentSize size) {
+        return Long.divideUnsigned(last.start(size).distanceFrom(first.start(size)), size.bytes()) + 1;
+    }
+
     public enum Order {
         OLDEST_FIRST,
         NEWEST_FIRST
@@ -25,8 +34,7 @@ public record LogSpan(WalSegmentName first, WalSegmentName last) {
 
     /** Returns the names in the given order. */
     public Stream<WalSegmentName> names(WalSegmentSize size, Order order) {
-        long count = Long.divideUnsigned(last.start(size).distanceFrom(first.start(size)), size.bytes()) + 1;
-        return inOrder(count, order)
+        return inOrder(count(size), order)
                 .mapToObj(i -> WalSegmentName.of(timeline(), first.start(size).plus(i * size.bytes()), size));
     }
 

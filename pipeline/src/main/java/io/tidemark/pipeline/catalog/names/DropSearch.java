@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.holdings.WholeBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
@@ -61,7 +62,7 @@ public final class DropSearch {
      * @param way spans of one path through the timelines, the oldest first, without overlaps
      */
     public Flux<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
-        return WholeBackups.of(objects, log.system())
+        return sequential(new Inventory(objects, log.system())::keptBackups)
                 .flatMapIterable(backups -> stretches(way, backups))
                 .transform(inTurn(stretch -> in(way, stretch, wanted), 1));
     }

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.check.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -23,7 +23,7 @@ final class OlderGaps {
     /** @param told the first segments of gaps that were already reported */
     static List<Finding> of(String probe, CheckedRepository checked, RootInfo info, List<WalSegmentName> told) {
         List<Finding> findings = new ArrayList<>();
-        for (SystemOf system : info.systems()) {
+        for (Inventory system : info.systems()) {
             for (Timeline timeline : system.timelines()) {
                 List<Gap> gaps = timeline.gaps().stream()
                         .filter(gap -> !told.contains(gap.first()) && matters(system, timeline, gap))
@@ -47,7 +47,7 @@ final class OlderGaps {
      * Returns whether a gap matters. A gap before the oldest backup does not prevent any restore. If there is no backup yet,
      * every gap is reported.
      */
-    private static boolean matters(SystemOf system, Timeline timeline, Gap gap) {
+    private static boolean matters(Inventory system, Timeline timeline, Gap gap) {
         List<ManifestLine.Header> headers = system.backups().stream()
                 .map(Backup::header)
                 .filter(Objects::nonNull)

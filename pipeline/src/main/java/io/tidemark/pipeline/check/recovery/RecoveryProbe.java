@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.recovery;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -76,10 +77,10 @@ public final class RecoveryProbe implements Probe.Independent {
      * runs while segments are stored may show a new segment without an older one. Only a gap in both listings is real.
      */
     private static Mono<Span> span(RestoreSource source, @Nullable SystemIdentifier known) {
-        return source.span(known)
+        return sequential(() -> source.span(known).orElse(null))
                 .flatMap(first -> first.gaps() == 0
                         ? Mono.just(first)
-                        : source.span(known)
+                        : sequential(() -> source.span(known).orElse(null))
                                 .map(again -> again.missing().stream().anyMatch(first.missing()::contains)
                                         ? again
                                         : again.withoutGaps()));
@@ -89,7 +90,7 @@ public final class RecoveryProbe implements Probe.Independent {
         return Mono.justOrEmpty(info.systems().stream()
                         .filter(one -> one.system().equals(span.system()))
                         .findFirst())
-                .flatMap(one -> TimelinesInUse.of(opened, one))
+                .flatMap(one -> sequential(() -> TimelinesInUse.of(opened, one)))
                 .defaultIfEmpty(TimelinesInUse.NO_CHOICE);
     }
 

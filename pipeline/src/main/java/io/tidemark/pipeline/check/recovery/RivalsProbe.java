@@ -3,11 +3,11 @@ package io.tidemark.pipeline.check.recovery;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -51,7 +51,7 @@ public final class RivalsProbe implements Probe.Independent {
 
     private List<Finding> findings(RootInfo info) {
         List<Finding> findings = new ArrayList<>();
-        for (SystemOf system : info.systems()) {
+        for (Inventory system : info.systems()) {
             for (RivalWal rivals : system.rivalWal()) {
                 String text = checked + ": " + text(rivals, system.segmentSize());
                 findings.add(judged(system, rivals, text));
@@ -74,7 +74,7 @@ public final class RivalsProbe implements Probe.Independent {
         return findings;
     }
 
-    private Finding judged(SystemOf system, RivalWal rivals, String text) {
+    private Finding judged(Inventory system, RivalWal rivals, String text) {
         if (isOnTheWay(system, rivals)) {
             return Finding.failed(name(), FailureKind.INTEGRITY, text, HINT);
         }
@@ -84,7 +84,7 @@ public final class RivalsProbe implements Probe.Independent {
                 : Finding.warning(name(), text, HINT);
     }
 
-    private static List<Header> backups(SystemOf system) {
+    private static List<Header> backups(Inventory system) {
         return system.backups().stream()
                 .filter(one -> one.state() == State.COMPLETE)
                 .map(Backup::header)
@@ -103,7 +103,7 @@ public final class RivalsProbe implements Probe.Independent {
      * it must begin after the start of the newest backup, or have been archived after all accepted WAL: in that case the server
      * that writes now may be the refused one.
      */
-    private static boolean isOnTheWay(SystemOf system, RivalWal rivals) {
+    private static boolean isOnTheWay(Inventory system, RivalWal rivals) {
         Optional<TimelineId> newest =
                 system.timelines().stream().map(RootInfo.Timeline::timeline).max(Comparator.naturalOrder());
         Optional<Header> backup = backups(system).stream()

@@ -1,7 +1,8 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.RepositoryPlace;
@@ -33,7 +34,9 @@ public record CheckedRepository(
     public static CheckedRepository of(
             String name, Requirement requirement, RepositoryPlace place, KeyRoot root, Mono<Repository> opening) {
         Mono<RootInfo> inventory = Mono.usingWhen(
-                opening, new RepositoryInventory()::of, repository -> Mono.fromRunnable(repository::close));
+                opening,
+                repository -> sequential(() -> RootInfo.of(repository)),
+                repository -> Mono.fromRunnable(repository::close));
         return new CheckedRepository(name, requirement, place, root, opening, inventory.cache());
     }
 

@@ -5,10 +5,10 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -42,14 +42,14 @@ public final class ClosureProbe implements Probe.Independent {
                                 .switchIfEmpty(Flux.defer(() -> Flux.just(sound(info))))));
     }
 
-    private Flux<Finding> ofSystem(Repository repository, SystemOf system) {
+    private Flux<Finding> ofSystem(Repository repository, Inventory system) {
         return Flux.concat(
                 Flux.fromIterable(system.backups())
                         .transform(inTurn(backup -> ofBackup(repository, system, backup), 1)),
                 Flux.defer(() -> Flux.fromIterable(ofNames(system))));
     }
 
-    private Flux<Finding> ofBackup(Repository repository, SystemOf system, Backup backup) {
+    private Flux<Finding> ofBackup(Repository repository, Inventory system, Backup backup) {
         return switch (backup.state()) {
             case ABANDONED, UNFINISHED, REMOVED -> Flux.empty();
             case UNREADABLE ->
@@ -78,7 +78,7 @@ public final class ClosureProbe implements Probe.Independent {
                         + "repository or another backup meanwhile");
     }
 
-    private List<Finding> ofNames(SystemOf system) {
+    private List<Finding> ofNames(Inventory system) {
         List<Finding> findings = new ArrayList<>();
         for (Timeline timeline : system.timelines()) {
             ofTimeline(system, timeline, findings);
@@ -86,7 +86,7 @@ public final class ClosureProbe implements Probe.Independent {
         return findings;
     }
 
-    private void ofTimeline(SystemOf system, Timeline timeline, List<Finding> findings) {
+    private void ofTimeline(Inventory system, Timeline timeline, List<Finding> findings) {
         TimelineId id = timeline.timeline();
         if (!timeline.history() && id.compareTo(TimelineId.FIRST) > 0 && timeline.segments() > 0) {
             findings.add(Finding.failed(

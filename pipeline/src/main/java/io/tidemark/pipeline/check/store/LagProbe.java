@@ -5,10 +5,10 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ public final class LagProbe implements Probe.Independent {
     }
 
     private void wal(Look look, SystemIdentifier system, WalSegmentName newest, List<Finding> findings) {
-        SystemOf here = look.system(system).orElse(null);
+        Inventory here = look.system(system).orElse(null);
         WalSegmentName last = here == null ? null : here.lastSegment();
         long behind = here == null ? -1 : here.segmentsBehind(newest);
         // One segment may be on its way at this moment.
@@ -93,7 +93,7 @@ public final class LagProbe implements Probe.Independent {
     private static Map<SystemIdentifier, WalSegmentName> newestWal(List<Look> looks) {
         Map<SystemIdentifier, WalSegmentName> newest = new TreeMap<>();
         for (Look look : looks) {
-            for (SystemOf system : look.info.systems()) {
+            for (Inventory system : look.info.systems()) {
                 WalSegmentName last = system.lastSegment();
                 if (last != null) {
                     newest.merge(system.system(), last, (a, b) -> a.compareTo(b) >= 0 ? a : b);
@@ -110,7 +110,7 @@ public final class LagProbe implements Probe.Independent {
     private static TreeSet<BackupLabel> newestBackups(List<Look> looks) {
         Map<SystemIdentifier, BackupLabel> newest = new TreeMap<>();
         for (Look look : looks) {
-            for (SystemOf system : look.info.systems()) {
+            for (Inventory system : look.info.systems()) {
                 Look.complete(system)
                         .forEach(backup ->
                                 newest.merge(system.system(), backup.label(), (a, b) -> a.compareTo(b) >= 0 ? a : b));
@@ -120,7 +120,7 @@ public final class LagProbe implements Probe.Independent {
     }
 
     private record Look(CheckedRepository repository, RootInfo info) {
-        Optional<SystemOf> system(SystemIdentifier wanted) {
+        Optional<Inventory> system(SystemIdentifier wanted) {
             return info.systems().stream()
                     .filter(system -> system.system().equals(wanted))
                     .findFirst();
@@ -130,7 +130,7 @@ public final class LagProbe implements Probe.Independent {
             return info.systems().stream().flatMap(Look::complete);
         }
 
-        static Stream<Backup> complete(SystemOf system) {
+        static Stream<Backup> complete(Inventory system) {
             return system.backups().stream().filter(backup -> backup.state() == State.COMPLETE);
         }
     }

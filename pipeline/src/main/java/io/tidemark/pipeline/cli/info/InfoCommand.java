@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
@@ -8,7 +9,6 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -98,8 +98,7 @@ public final class InfoCommand implements Verb {
         String location = repository.place().of(cluster.name());
         return Mono.usingWhen(
                         context.open(cluster, repository),
-                        opened -> new RepositoryInventory()
-                                .of(opened)
+                        opened -> sequential(() -> RootInfo.of(opened))
                                 .flatMap(info -> Mono.zip(
                                         json
                                                 ? new KeyAudit().brief(opened).collectList()
@@ -128,8 +127,8 @@ public final class InfoCommand implements Verb {
                 .transform(inTurn(
                         repository -> Mono.usingWhen(
                                 context.open(cluster, repository),
-                                opened -> new RepositoryInventory()
-                                        .backup(opened, wanted)
+                                opened -> sequential(() ->
+                                                BackupDetail.of(opened, wanted).orElse(null))
                                         .flatMap(detail -> Mono.zip(
                                                         new KeyAudit()
                                                                 .backup(opened, wanted)

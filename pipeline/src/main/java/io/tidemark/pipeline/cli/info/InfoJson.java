@@ -6,10 +6,10 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -55,7 +55,7 @@ public final class InfoJson {
         return json;
     }
 
-    private static JsonObject of(SystemOf system) {
+    private static JsonObject of(Inventory system) {
         JsonObject json = new JsonObject();
         json.addProperty("system", system.system().toString());
         WalSegmentSize size = system.segmentSize();

@@ -7,11 +7,11 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -42,7 +42,7 @@ final class InfoText {
         }
     }
 
-    private void raise(SystemOf system) {
+    private void raise(Inventory system) {
         for (Timeline timeline : system.timelines()) {
             WalSegmentName last = timeline.last();
             if (last != null) {
@@ -59,7 +59,7 @@ final class InfoText {
             return lags;
         }
         newest.forEach((system, last) -> {
-            SystemOf here = info.systems().stream()
+            Inventory here = info.systems().stream()
                     .filter(candidate -> candidate.system().equals(system))
                     .findFirst()
                     .orElse(null);
@@ -74,7 +74,7 @@ final class InfoText {
         return lags;
     }
 
-    private static String behind(SystemOf here, WalSegmentName newest) {
+    private static String behind(Inventory here, WalSegmentName newest) {
         long segments = here.segmentsBehind(newest);
         WalSegmentSize size = here.segmentSize();
         return size == null || segments < 0
@@ -108,7 +108,7 @@ final class InfoText {
         return lines;
     }
 
-    private static void add(List<String> lines, SystemOf system) {
+    private static void add(List<String> lines, Inventory system) {
         lines.add("  system      " + system.system()
                 + (system.segmentSize() == null
                         ? ""

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
@@ -199,7 +200,8 @@ public final class TimelineCommand implements Verb {
         String command = command(context, cluster);
         return Mono.usingWhen(
                         context.open(cluster, repository),
-                        RecoveryMapReader.whole(context.clock())::of,
+                        opened -> sequential(
+                                () -> RecoveryMapReader.whole(context.clock()).of(opened)),
                         opened -> Mono.fromRunnable(opened::close))
                 .map(map -> new Look(new RepositoryMap(cluster.name(), repository.name(), command, map, null), null))
                 .onErrorResume(failure -> Mono.just(new Look(

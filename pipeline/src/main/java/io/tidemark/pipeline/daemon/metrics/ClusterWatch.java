@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
@@ -95,7 +97,9 @@ final class ClusterWatch {
         return system.singleOptional()
                 .flatMap(known -> Mono.usingWhen(
                         configured.opening(),
-                        repository -> RestoreSource.of(repository).span(known.orElse(null)),
+                        repository -> sequential(() -> RestoreSource.of(repository)
+                                .span(known.orElse(null))
+                                .orElse(null)),
                         repository -> Mono.fromRunnable(repository::close)));
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.host.ShellWord;
@@ -51,7 +53,8 @@ final class MapWatch {
                 ConfiguredRepository repository = place.repository();
                 Mono<RecoveryMap> map = Mono.usingWhen(
                                 repository.opening(),
-                                RecoveryMapReader.recent(clock, SEGMENTS)::of,
+                                opened -> sequential(() -> RecoveryMapReader.recent(clock, SEGMENTS)
+                                        .of(opened)),
                                 opened -> Mono.fromRunnable(opened::close))
                         .subscribeOn(files);
                 repositories.add(new Watched(

@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.daemon.schedule;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.RunningBackups;
-import io.tidemark.pipeline.catalog.holdings.WholeBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -58,7 +59,7 @@ final class SlotBackup implements SlotWork {
     /** Returns the first slot for which no node has taken a backup; empty if none is missing. */
     private static Mono<Slot> missing(Repository repository, List<Slot> due) {
         return Systems.of(repository.store())
-                .transform(inTurn(system -> WholeBackups.of(repository.objects(), system), 1))
+                .transform(inTurn(system -> sequential(new Inventory(repository.objects(), system)::keptBackups), 1))
                 .flatMapIterable(headers -> headers)
                 .collectList()
                 .flatMapIterable(headers -> due.stream()

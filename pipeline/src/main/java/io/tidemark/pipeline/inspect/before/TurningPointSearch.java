@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.before;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -73,7 +74,7 @@ public final class TurningPointSearch {
         return log.spans()
                 .filter(spans ->
                         spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST)
-                .flatMap(spans -> TimelinesInUse.of(repository, log.system()))
+                .flatMap(spans -> sequential(() -> TimelinesInUse.of(repository, log.system())))
                 .filter(TimelinesInUse::isUndecided)
                 .flatMap(inUse -> Mono.error(
                         ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of())));

@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.holdings.WholeBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -51,7 +52,7 @@ final class LossSearch {
         return new TimePositions(log, path)
                 .begin(from)
                 .filter(Lsn::isValid)
-                .flatMap(begin -> WholeBackups.of(objects, log.system())
+                .flatMap(begin -> sequential(new Inventory(objects, log.system())::keptBackups)
                         .flatMapIterable(backups -> backups)
                         .filter(backup -> !backup.stop().lsn().isAfter(begin)
                                 && path.contains(new WalLocation(

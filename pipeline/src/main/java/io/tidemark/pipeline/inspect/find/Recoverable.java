@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
@@ -40,13 +42,10 @@ public record Recoverable(
      * Emits one result. An error is reported in {@code problem}, so that the caller can still show everything else about the
      * repository.
      */
-    public static Mono<Recoverable> of(Repository repository, RootInfo.SystemOf listed) {
+    public static Mono<Recoverable> of(Repository repository, Inventory listed) {
         SystemIdentifier system = listed.system();
         return Mono.zip(
-                        RestoreSource.of(repository)
-                                .span(system)
-                                .map(Optional::of)
-                                .defaultIfEmpty(Optional.empty()),
+                        sequential(() -> RestoreSource.of(repository).span(system)),
                         LogSearch.of(repository, system)
                                 .flatMap(search -> Mono.zip(
                                         search.lastCommit().map(Optional::of).defaultIfEmpty(Optional.empty()),
@@ -56,7 +55,7 @@ public record Recoverable(
                                 .defaultIfEmpty(
                                         new Recoverable(null, null, null, List.of(), TimelinesInUse.NO_CHOICE, "")),
                         (span, log) -> span.map(log::with).orElse(log))
-                .zipWith(TimelinesInUse.of(repository, listed), Recoverable::with)
+                .zipWith(sequential(() -> TimelinesInUse.of(repository, listed)), Recoverable::with)
                 .onErrorResume(failure -> Mono.just(new Recoverable(
                         null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()))));
     }

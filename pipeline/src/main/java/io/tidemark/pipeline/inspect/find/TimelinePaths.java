@@ -3,8 +3,8 @@ package io.tidemark.pipeline.inspect.find;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -13,7 +13,6 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -57,15 +56,13 @@ public final class TimelinePaths {
      * searched.
      */
     private static Mono<TimelineHistory> history(SealedObjects objects, SystemIdentifier system, TimelineId timeline) {
-        return objects.smallFile(ObjectNames.history(system, timeline), TimelineHistory.MAX_BYTES, facts -> {})
-                .map(text -> TimelineHistory.parse(
-                        timeline, StandardCharsets.ISO_8859_1.decode(text).toString()))
+        return StoredHistory.read(objects, system, timeline)
+                .map(StoredHistory::history)
                 .onErrorResume(TimelinePaths::isMissingOrDamaged, why -> Mono.empty());
     }
 
     private static boolean isMissingOrDamaged(Throwable error) {
         return error instanceof ObjectMissing
-                || error instanceof IllegalArgumentException
                 || error instanceof TidemarkException ours && ours.kind() == FailureKind.INTEGRITY;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.gaps;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -10,10 +11,10 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -42,10 +43,10 @@ import reactor.core.publisher.Mono;
 public final class GapSearch {
     private final ArchivedLog log;
     private final WalSegmentSize size;
-    private final SystemOf holdings;
+    private final Inventory holdings;
     private final ExpiredWal expired;
 
-    private GapSearch(ArchivedLog log, SystemOf holdings, ExpiredWal expired) {
+    private GapSearch(ArchivedLog log, Inventory holdings, ExpiredWal expired) {
         this.log = log;
         this.size = log.segmentSize();
         this.holdings = holdings;
@@ -87,9 +88,8 @@ public final class GapSearch {
      * Lists what the repository holds. If the first listing shows a gap, a second one decides: a listing that runs while
      * segments are stored can contain a newer segment but not the one before it.
      */
-    private static Mono<SystemOf> holdings(Repository repository, SystemIdentifier system) {
-        Mono<SystemOf> look = new RepositoryInventory()
-                .of(repository)
+    private static Mono<Inventory> holdings(Repository repository, SystemIdentifier system) {
+        Mono<Inventory> look = sequential(() -> RootInfo.of(repository))
                 .flatMapIterable(info -> info.systems())
                 .filter(found -> found.system().equals(system))
                 .next();

@@ -7,7 +7,6 @@ import io.tidemark.pipeline.inspect.timeline.RecoveryMap.KeyRotation;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,24 +22,14 @@ final class KeyRotations {
     private KeyRotations() {}
 
     /** Adds each rotation to the timeline that was being written at that time. */
-    static SystemLanes into(SystemLanes system, List<AuditedSystem> audited) {
-        List<KeyRotation> rotations = audited.stream()
-                .filter(one -> one.system().equals(system.system()))
-                .flatMap(one -> of(one.captures()).stream())
+    static List<Lane> into(List<Lane> lanes, List<AuditedSystem> audited) {
+        return lanes.stream()
+                .map(lane -> lane.with(audited.stream()
+                        .filter(one -> one.system().equals(lane.system()))
+                        .flatMap(one -> of(one.captures()).stream())
+                        .filter(rotation -> writtenAt(lanes, rotation.at()).equals(lane))
+                        .toList()))
                 .toList();
-        if (rotations.isEmpty() || system.lanes().isEmpty()) {
-            return system;
-        }
-        Map<Lane, List<KeyRotation>> byLane = new HashMap<>();
-        rotations.forEach(
-                rotation -> byLane.computeIfAbsent(writtenAt(system.lanes(), rotation.at()), lane -> new ArrayList<>())
-                        .add(rotation));
-        return new SystemLanes(
-                system.system(),
-                system.lanes().stream()
-                        .map(lane -> lane.with(byLane.getOrDefault(lane, List.of())))
-                        .toList(),
-                system.doubts());
     }
 
     private static Lane writtenAt(List<Lane> lanes, Instant at) {

@@ -1,21 +1,29 @@
 package io.tidemark.pipeline.inspect.timeline;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Reads the {@link RecoveryMap} of a repository from object names, backup headers, history files and facts about WAL. */
@@ -43,47 +51,74 @@ public final class RecoveryMapReader {
     }
 
     /** Reads the map. Fails if the store fails. If a single object cannot be read, the map lists that under {@code doubts}. */
-    public Mono<RecoveryMap> of(Repository repository) {
-        return Mono.zip(
-                        new RepositoryInventory().of(repository),
-                        new KeyAudit().brief(repository).collectList())
-                .flatMap(both -> Flux.fromIterable(both.getT1().systems())
-                        .transform(inTurn(
-                                system ->
-                                        system(repository, system).map(lanes -> KeyRotations.into(lanes, both.getT2())),
-                                1))
-                        .collectList()
-                        .map(this::joined)
-                        .flatMap(map -> withDecisions(repository, both.getT1(), map)));
-    }
-
-    /** Adds which timelines are abandoned, and a doubt if a restore would ask which one is production. */
-    private static Mono<RecoveryMap> withDecisions(Repository repository, RootInfo info, RecoveryMap map) {
-        List<String> doubts = new ArrayList<>(map.doubts());
-        return Flux.fromIterable(info.systems())
-                .transform(inTurn(system -> TimelinesInUse.of(repository, system)
-                        // The lanes already show a missing history file or backup.
-                        .onErrorComplete(why -> why instanceof IntegrityFailed || why instanceof RefusedForSafety)
-                        .doOnNext(inUse ->
-                                inUse.parallel().forEach(one -> doubts.add("which timeline is production: " + one)))
-                        .map(inUse -> Map.entry(system.system(), Set.copyOf(inUse.abandoned())))))
-                .collectMap(Map.Entry::getKey, Map.Entry::getValue)
-                .map(abandoned -> new RecoveryMap(map.at(), map.lanes(), doubts, abandoned));
-    }
-
-    private Mono<SystemLanes> system(Repository repository, SystemOf system) {
-        return system.segmentSize() == null
-                ? Mono.just(SystemLanes.withoutWal(system))
-                : new SystemReader(repository, system, system.segmentSize(), searched).lanes();
-    }
-
-    private RecoveryMap joined(List<SystemLanes> systems) {
-        List<RecoveryMap.Lane> lanes = new ArrayList<>();
+    public RecoveryMap of(Repository repository) {
+        var read = await(Mono.zip(
+                sequential(() -> RootInfo.of(repository)),
+                new KeyAudit().brief(repository).collectList()));
+        List<Lane> lanes = new ArrayList<>();
         List<String> doubts = new ArrayList<>();
-        systems.forEach(system -> {
-            lanes.addAll(system.lanes());
-            doubts.addAll(system.doubts());
-        });
-        return new RecoveryMap(clock.instant(), lanes, doubts);
+        for (Inventory system : read.getT1().systems()) {
+            WalSegmentSize size = system.segmentSize();
+            lanes.addAll(KeyRotations.into(
+                    size == null
+                            ? withoutWal(system, doubts)
+                            : new SystemReader(repository, system, size, doubts).lanes(searched),
+                    read.getT2()));
+        }
+        Instant at = clock.instant();
+        Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();
+        for (Inventory system : read.getT1().systems()) {
+            try {
+                TimelinesInUse inUse = TimelinesInUse.of(repository, system);
+                inUse.parallel().forEach(one -> doubts.add("which timeline is production: " + one));
+                abandoned.put(system.system(), Set.copyOf(inUse.abandoned()));
+            } catch (IntegrityFailed | RefusedForSafety shown) {
+                // The lanes already show a missing history file or backup.
+            }
+        }
+        return new RecoveryMap(at, lanes, doubts, abandoned);
+    }
+
+    /** Returns the timelines of a cluster that has no WAL that can be read. None of its backups can be restored. */
+    private static List<Lane> withoutWal(Inventory system, List<String> doubts) {
+        List<Lane> lanes = system.backups().stream()
+                .map(RootInfo.Backup::header)
+                .filter(Objects::nonNull)
+                .map(Header::timeline)
+                .distinct()
+                .sorted()
+                .map(timeline -> new Lane(
+                        system.system(),
+                        timeline,
+                        null,
+                        null,
+                        null,
+                        List.of(),
+                        List.of(),
+                        backups(system, timeline),
+                        List.of(),
+                        List.of()))
+                .toList();
+        if (!lanes.isEmpty()) {
+            doubts.add("system " + system.system() + " has backups, but no WAL that can be read");
+        }
+        return lanes;
+    }
+
+    /** Returns the complete backups that ended on a timeline, ascending. */
+    static List<RecoveryMap.Backup> backups(Inventory system, TimelineId timeline) {
+        List<RecoveryMap.Backup> all = new ArrayList<>();
+        for (RootInfo.Backup backup : system.backups()) {
+            Header header = backup.header();
+            if (header != null && header.timeline().equals(timeline)) {
+                all.add(new RecoveryMap.Backup(
+                        backup.label(),
+                        header.backup(),
+                        header.stop().time(),
+                        backup.expiring() == null ? null : backup.expiring().until()));
+            }
+        }
+        all.sort(Comparator.comparing(RecoveryMap.Backup::end));
+        return all;
     }
 }

@@ -12,9 +12,9 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -41,7 +41,7 @@ final class BackupCopy {
     /** The backup's timeline and the later ones, which have its last segment if a promotion came in that segment. */
     private final List<TimelineId> timelines;
 
-    BackupCopy(Route route, SystemOf system, Backup backup, ManifestLine.Header header) {
+    BackupCopy(Route route, Inventory system, Backup backup, ManifestLine.Header header) {
         this.route = route;
         this.system = system.system();
         this.header = header;

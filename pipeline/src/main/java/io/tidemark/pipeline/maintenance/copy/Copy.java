@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,9 +10,9 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.event.Progress;
@@ -147,11 +148,11 @@ public final class Copy {
         }
     }
 
-    private static Flux<SystemOf> systems(Route route) {
-        return new RepositoryInventory().of(route.from()).flatMapIterable(info -> info.systems());
+    private static Flux<Inventory> systems(Route route) {
+        return sequential(() -> RootInfo.of(route.from())).flatMapIterable(info -> info.systems());
     }
 
-    private static Flux<StoredObject> beforeBackups(Route route, SystemOf system) {
+    private static Flux<StoredObject> beforeBackups(Route route, Inventory system) {
         return expired(route.from(), route.to(), system.system())
                 .flatMapMany(expired -> Flux.fromIterable(BEFORE_BACKUPS)
                         .transform(inTurn(
@@ -192,14 +193,14 @@ public final class Copy {
         return known;
     }
 
-    private static Mono<Void> backups(Route route, SystemOf system, Function<BackupCopy, Mono<Void>> work) {
+    private static Mono<Void> backups(Route route, Inventory system, Function<BackupCopy, Mono<Void>> work) {
         return Flux.fromIterable(system.backups())
                 .transform(inTurn(backup -> backup(route, system, backup).flatMap(work), 1))
                 .then();
     }
 
     /** Returns the backup to copy. If there is no complete backup, the reason is counted and the result is empty. */
-    private static Mono<BackupCopy> backup(Route route, SystemOf system, Backup backup) {
+    private static Mono<BackupCopy> backup(Route route, Inventory system, Backup backup) {
         ManifestLine.Header header = backup.header();
         if (header != null) {
             return Mono.just(new BackupCopy(route, system, backup, header));

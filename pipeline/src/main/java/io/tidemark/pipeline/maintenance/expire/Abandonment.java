@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.TimelineMark;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -42,7 +43,7 @@ public final class Abandonment {
     }
 
     /** One system in one repository. */
-    private record Found(Repository repository, RootInfo.SystemOf system, TimelineMarks marks) {}
+    private record Found(Repository repository, Inventory system, TimelineMarks marks) {}
 
     /**
      * Puts the same mark into each repository that has the system. Running it again completes an interrupted run.
@@ -68,8 +69,7 @@ public final class Abandonment {
     }
 
     private static Flux<Found> systems(Repository repository) {
-        return new RepositoryInventory()
-                .of(repository)
+        return sequential(() -> RootInfo.of(repository))
                 .flatMapIterable(RootInfo::systems)
                 .transform(inTurn(
                         system -> TimelineMarks.of(repository.objects(), system.system())

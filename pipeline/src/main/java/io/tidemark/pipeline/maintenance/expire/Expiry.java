@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
 import java.time.Clock;
@@ -41,8 +43,7 @@ public final class Expiry {
             ExpiryCount count = new ExpiryCount();
             Mono<Void> work = !policy.isSet()
                     ? Mono.empty()
-                    : new RepositoryInventory()
-                            .of(repository)
+                    : sequential(() -> RootInfo.of(repository))
                             .zipWhen(info -> new KnownTimelines(repository).of(info))
                             .flatMap(found -> new KnownTimelines(repository)
                                     .lines(found.getT1(), found.getT2())

@@ -10,10 +10,10 @@ import io.tidemark.pipeline.catalog.expiry.RemovalDecision;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -85,7 +85,7 @@ final class ExpiryRun {
     /** @param lines see {@link KnownTimelines#lines} */
     Mono<Void> run(List<KnownTimeline> lines) {
         Map<BackupLabel, Found> whole = new HashMap<>();
-        for (SystemOf system : info.systems()) {
+        for (Inventory system : info.systems()) {
             for (Backup backup : system.backups()) {
                 Header header = backup.header();
                 if (backup.state() == State.UNREADABLE) {
@@ -127,7 +127,7 @@ final class ExpiryRun {
     }
 
     /** A complete backup, with its system and manifest. */
-    private record Found(SystemOf system, Backup backup, Header header) {}
+    private record Found(Inventory system, Backup backup, Header header) {}
 
     /** Returns the newest backup that is kept and has everything that it needs. Only older backups may be removed. */
     private Mono<Optional<DatedBackup>> newestWhole(
@@ -295,11 +295,11 @@ final class ExpiryRun {
                 .then();
     }
 
-    private List<BackupLabel> removedNow(SystemOf system) {
+    private List<BackupLabel> removedNow(Inventory system) {
         return deletion.count().removed(system.system());
     }
 
-    private Mono<Void> wal(SystemOf system, RetentionDecision decision) {
+    private Mono<Void> wal(Inventory system, RetentionDecision decision) {
         if (guarded.contains(system.system())) {
             deletion.count().left("WAL of system " + system.system(), "backups stay that no rule keeps");
             return Mono.empty();

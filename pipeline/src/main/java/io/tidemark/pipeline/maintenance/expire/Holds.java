@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -14,9 +16,9 @@ import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Phase;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
@@ -109,8 +111,8 @@ public final class Holds {
     }
 
     private static Mono<HoldReport> looked(Repository repository, BackupLabel label, Standing standing) {
-        return new RepositoryInventory().of(repository).flatMap(info -> {
-            for (SystemOf system : info.systems()) {
+        return sequential(() -> RootInfo.of(repository)).flatMap(info -> {
+            for (Inventory system : info.systems()) {
                 for (Backup backup : system.backups()) {
                     if (backup.label().equals(label)) {
                         return looked(repository, system, backup, standing);
@@ -121,7 +123,7 @@ public final class Holds {
         });
     }
 
-    private static Mono<HoldReport> looked(Repository repository, SystemOf system, Backup backup, Standing standing) {
+    private static Mono<HoldReport> looked(Repository repository, Inventory system, Backup backup, Standing standing) {
         return new BackupClosure(repository, system, backup)
                 .missing()
                 .collectList()

@@ -1,15 +1,17 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -19,7 +21,6 @@ import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -43,11 +44,11 @@ final class KnownTimelines {
         return Flux.fromIterable(info.systems()).transform(inTurn(this::of, 1)).collectList();
     }
 
-    Flux<KnownTimeline> of(SystemOf system) {
+    Flux<KnownTimeline> of(Inventory system) {
         return Flux.fromIterable(system.timelines()).flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1);
     }
 
-    private Mono<KnownTimeline> known(SystemOf system, Timeline timeline) {
+    private Mono<KnownTimeline> known(Inventory system, Timeline timeline) {
         return history(system.system(), timeline)
                 .zipWith(written(system.system(), timeline.last()))
                 .map(both -> new KnownTimeline(
@@ -61,19 +62,7 @@ final class KnownTimelines {
         TimelineId id = timeline.timeline();
         return !timeline.history()
                 ? Mono.just(Optional.empty())
-                : orNothing(repository
-                        .objects()
-                        .smallFile(ObjectNames.history(system, id), TimelineHistory.MAX_BYTES, facts -> {})
-                        .mapNotNull(text -> parsed(
-                                id, StandardCharsets.ISO_8859_1.decode(text).toString())));
-    }
-
-    private static @Nullable TimelineHistory parsed(TimelineId id, String text) {
-        try {
-            return TimelineHistory.parse(id, text);
-        } catch (IllegalArgumentException noHistory) {
-            return null;
-        }
+                : orNothing(StoredHistory.read(repository.objects(), system, id).map(StoredHistory::history));
     }
 
     private Mono<Optional<Instant>> written(SystemIdentifier system, @Nullable WalSegmentName last) {
@@ -102,7 +91,7 @@ final class KnownTimelines {
     Mono<List<KnownTimeline>> lines(RootInfo info, List<KnownTimeline> all) {
         return Flux.fromIterable(info.systems())
                 .transform(inTurn(
-                        system -> TimelinesInUse.of(repository, system)
+                        system -> sequential(() -> TimelinesInUse.of(repository, system))
                                 .map(KnownTimelines::mayBeProduction)
                                 // If a history file is missing, or no backup leads anywhere, each timeline may be the
                                 // one.

@@ -6,8 +6,8 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.maintenance.repair.GivingUp;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +36,7 @@ final class StaleBackups {
      * @param passed a backup that keeps all WAL gets no grace time: it counts as interrupted if its deadline was before this time
      * @return all backups that are given up, now or earlier, and still have packs
      */
-    Mono<List<BackupLabel>> givenUp(SystemOf system, Instant over, Instant passed) {
+    Mono<List<BackupLabel>> givenUp(Inventory system, Instant over, Instant passed) {
         return Flux.fromIterable(system.backups())
                 .filterWhen(backup -> switch (backup.state()) {
                     case ABANDONED -> Mono.just(backup.packs() > 0);

@@ -8,10 +8,10 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.sinks.StoredObject;
 import java.time.Instant;
 import java.util.List;
@@ -25,10 +25,10 @@ import reactor.core.publisher.Mono;
  */
 final class Sweep {
     private final Repository repository;
-    private final SystemOf system;
+    private final Inventory system;
     private final Deletion deletion;
 
-    Sweep(Repository repository, SystemOf system, Deletion deletion) {
+    Sweep(Repository repository, Inventory system, Deletion deletion) {
         this.repository = repository;
         this.system = system;
         this.deletion = deletion;

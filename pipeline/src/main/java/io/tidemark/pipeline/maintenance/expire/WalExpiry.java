@@ -12,7 +12,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
@@ -35,7 +35,7 @@ final class WalExpiry {
     private static final int LISTS_KEPT = 10;
 
     private final Repository repository;
-    private final SystemOf system;
+    private final Inventory system;
     private final RetentionDecision decision;
     private final List<Header> undoable;
     private final MarkWriter writer;
@@ -44,7 +44,7 @@ final class WalExpiry {
     /** @param undoable backups that have expired but can still be brought back; the WAL that they need themselves is kept */
     WalExpiry(
             Repository repository,
-            SystemOf system,
+            Inventory system,
             RetentionDecision decision,
             List<Header> undoable,
             MarkWriter writer,

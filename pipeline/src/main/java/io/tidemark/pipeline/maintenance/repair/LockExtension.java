@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -8,9 +9,9 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
@@ -73,13 +74,12 @@ public final class LockExtension {
         return Flux.concat(
                 Flux.just(ObjectNames.MARKER),
                 names(repository, ObjectNames.KEYS),
-                new RepositoryInventory()
-                        .of(repository)
+                sequential(() -> RootInfo.of(repository))
                         .flatMapIterable(info -> info.systems())
                         .transform(inTurn(system -> ofSystem(repository, system), 1)));
     }
 
-    private static Flux<ObjectName> ofSystem(Repository repository, SystemOf system) {
+    private static Flux<ObjectName> ofSystem(Repository repository, Inventory system) {
         return Flux.fromIterable(system.backups())
                 .filter(Backup::isKept)
                 .collectList()
@@ -93,7 +93,7 @@ public final class LockExtension {
     }
 
     /** Packs that several backups share are locked once. */
-    private static Flux<ObjectName> ofBackups(Repository repository, SystemOf system, List<Backup> kept) {
+    private static Flux<ObjectName> ofBackups(Repository repository, Inventory system, List<Backup> kept) {
         return Flux.fromIterable(kept)
                 .transform(inTurn(
                         backup -> new BackupClosure(repository, system, backup, repository.store())
@@ -105,7 +105,7 @@ public final class LockExtension {
                 .distinct();
     }
 
-    private static Flux<ObjectName> wal(Repository repository, SystemOf system, List<Backup> kept) {
+    private static Flux<ObjectName> wal(Repository repository, Inventory system, List<Backup> kept) {
         WalSegmentName first = kept.stream()
                 .map(Backup::header)
                 .filter(Objects::nonNull)

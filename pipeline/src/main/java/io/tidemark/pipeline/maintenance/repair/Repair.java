@@ -1,14 +1,15 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.stage.Compress;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,13 +58,13 @@ public final class Repair {
                             .store()
                             .leftovers()
                             .filter(leftover -> leftover.since().isBefore(before)))
-                    .thenMany(new RepositoryInventory().of(repository).flatMapIterable(info -> info.systems()))
+                    .thenMany(sequential(() -> RootInfo.of(repository)).flatMapIterable(info -> info.systems()))
                     .transform(inTurn(system -> backups(repository, system, leftovers, count), 1))
                     .then(Mono.fromSupplier(() -> count.report(repository.name())));
         });
     }
 
-    private Mono<Void> backups(Repository repository, SystemOf system, LeftoverRemoval leftovers, RepairCount count) {
+    private Mono<Void> backups(Repository repository, Inventory system, LeftoverRemoval leftovers, RepairCount count) {
         if (system.backups().stream().noneMatch(Repair::isUnfinished)) {
             return Mono.empty();
         }
@@ -94,7 +95,7 @@ public final class Repair {
     }
 
     /** Returns the labels whose packs complete backups refer to. */
-    private static Mono<Set<BackupLabel>> needed(Repository repository, SystemOf system) {
+    private static Mono<Set<BackupLabel>> needed(Repository repository, Inventory system) {
         return Flux.fromIterable(system.backups())
                 .filter(backup -> backup.state() == State.COMPLETE)
                 .transform(

@@ -8,17 +8,17 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
 import io.tidemark.pipeline.restore.history.CatalogReader;
-import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import io.tidemark.pipeline.restore.history.TimelinePath;
-import io.tidemark.pipeline.restore.history.Timelines;
-import io.tidemark.pipeline.restore.history.WalReach;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +42,7 @@ import reactor.core.publisher.Mono;
 public final class BranchChoice {
     private final CatalogReader catalog;
     private final RestoreRequest request;
-    private final Inventory.OfSystem system;
+    private final Restorable system;
     private final Timelines timelines;
     private final TimelinePath path;
     private final Header backup;
@@ -57,7 +57,7 @@ public final class BranchChoice {
     public BranchChoice(
             RestoreSource source,
             RestoreRequest request,
-            Inventory.OfSystem system,
+            Restorable system,
             Timelines timelines,
             TargetChoice.Choice choice) {
         this.catalog = new CatalogReader(source);
@@ -119,7 +119,7 @@ public final class BranchChoice {
     /** Returns the beginnings of the segments on the path that have a rival. */
     private NavigableSet<Lsn> segmentsWithRivals(Lsn until) {
         NavigableSet<Lsn> twice = new TreeSet<>();
-        for (WalSegmentName rival : system.rivals().segments().keySet()) {
+        for (WalSegmentName rival : system.rivalSegments()) {
             Lsn start = rival.start(size);
             if (start.isBefore(until) && legHolds(rival.timeline(), start)) {
                 twice.add(start);
@@ -227,7 +227,7 @@ public final class BranchChoice {
                 .filter(timeline -> timeline.compareTo(file.timeline()) <= 0 && legHolds(timeline, start))
                 .sorted(Comparator.reverseOrder())
                 .map(file::withTimeline)
-                .filter(one -> system.runs(one.timeline()).runOf(one).isPresent())
+                .filter(one -> system.wal().contains(one))
                 .findFirst();
     }
 
@@ -235,7 +235,7 @@ public final class BranchChoice {
     private Flux<StoredContent> contents(WalSegmentName segment) {
         List<CatalogName> names = new ArrayList<>();
         names.add(new CatalogName.Segment(system.system(), segment));
-        names.addAll(system.rivals().of(segment));
+        names.addAll(system.rivalsOf(segment));
         return Flux.fromIterable(names)
                 .transform(inTurn(
                         name -> catalog.content(segment.toString(), name)

@@ -4,7 +4,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.restore.history.WalReach;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;

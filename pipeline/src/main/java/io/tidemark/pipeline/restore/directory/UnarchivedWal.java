@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.restore.history.TimelinePath;
-import io.tidemark.pipeline.restore.history.Timelines;
-import io.tidemark.pipeline.restore.history.WalReach;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -35,7 +35,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class UnarchivedWal implements KeysOfReplay.Unarchived {
     private final TreeMap<WalSegmentName, Path> segments = new TreeMap<>();
-    private final TreeMap<TimelineId, Timelines.Known> timelines = new TreeMap<>();
+    private final TreeMap<TimelineId, StoredHistory> timelines = new TreeMap<>();
     private final Map<WalFileName, Path> companions = new LinkedHashMap<>();
     private final TreeMap<WalSegmentName, Path> unreadable = new TreeMap<>();
     private final Map<TimelineId, Instant> lastCommits = new HashMap<>();
@@ -63,7 +63,7 @@ public final class UnarchivedWal implements KeysOfReplay.Unarchived {
     }
 
     /** The timelines whose history files the repository does not have. */
-    public TreeMap<TimelineId, Timelines.Known> timelines() {
+    public TreeMap<TimelineId, StoredHistory> timelines() {
         return timelines;
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -15,9 +16,7 @@ import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.SourceLost;
-import io.tidemark.pipeline.restore.history.Inventory;
-import io.tidemark.pipeline.restore.history.SegmentRuns;
-import io.tidemark.pipeline.restore.history.Timelines;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -48,10 +47,10 @@ import reactor.core.scheduler.Scheduler;
 public final class WalSurvey {
     private final RestoreRequest request;
     private final RestoreSource repository;
-    private final Inventory.OfSystem stored;
+    private final Restorable stored;
     private final Header backup;
     private final WalSegmentSize size;
-    private final Map<TimelineId, Timelines.Known> known;
+    private final Map<TimelineId, StoredHistory> known;
     private final OldKeys keys;
     private final Scheduler files;
     private final UnarchivedWal found;
@@ -64,9 +63,9 @@ public final class WalSurvey {
     public WalSurvey(
             RestoreRequest request,
             RestoreSource repository,
-            Inventory.OfSystem stored,
+            Restorable stored,
             Header backup,
-            Map<TimelineId, Timelines.Known> histories,
+            Map<TimelineId, StoredHistory> histories,
             OldKeys keys,
             Scheduler files) {
         this.keys = keys;
@@ -192,8 +191,8 @@ public final class WalSurvey {
         Set<TimelineId> foreign = new HashSet<>();
         for (Map.Entry<TimelineId, Path> file : listing.histories().entrySet()) {
             TimelineId timeline = file.getKey();
-            Timelines.Known own = history(timeline, file.getValue());
-            Timelines.Known other = known.get(timeline);
+            StoredHistory own = history(timeline, file.getValue());
+            StoredHistory other = known.get(timeline);
             if (other != null && (own == null || own.history().equals(other.history()))) {
                 if (found.timelines().containsKey(timeline)) {
                     keep(listing, file.getValue());
@@ -220,7 +219,7 @@ public final class WalSurvey {
     }
 
     /** A timeline that only an earlier cluster had does not count if production has begun another one since. */
-    private boolean isSuperseded(WalSource source, Timelines.Known own, Set<TimelineId> foreign) {
+    private boolean isSuperseded(WalSource source, StoredHistory own, Set<TimelineId> foreign) {
         Instant begun = requireNonNull(own.begun());
         return own.history().ancestors().stream().anyMatch(ancestor -> foreign.contains(ancestor.timeline()))
                 || (source.age() != WalSource.Age.PRESENT
@@ -233,7 +232,7 @@ public final class WalSurvey {
     }
 
     /** Returns null for a damaged file. The server writes the file when the timeline begins. */
-    private static Timelines.@Nullable Known history(TimelineId timeline, Path file) throws IOException {
+    private static @Nullable StoredHistory history(TimelineId timeline, Path file) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) > TimelineHistory.MAX_BYTES) {
             return null;
         }
@@ -242,8 +241,7 @@ public final class WalSurvey {
                     TimelineHistory.parse(timeline, Files.readString(file, StandardCharsets.ISO_8859_1));
             return history.ancestors().isEmpty()
                     ? null
-                    : new Timelines.Known(
-                            history, Files.getLastModifiedTime(file).toInstant());
+                    : new StoredHistory(history, Files.getLastModifiedTime(file).toInstant());
         } catch (IllegalArgumentException damaged) {
             return null;
         }
@@ -291,9 +289,7 @@ public final class WalSurvey {
 
     /** WAL that has expired is not needed any more either. */
     private boolean isStored(WalSegmentName segment) {
-        SegmentRuns runs = stored.wal().get(segment.timeline());
-        return (runs != null && runs.runOf(segment).isPresent())
-                || stored.expiredWal().isRemoved(segment);
+        return stored.wal().contains(segment) || stored.expiredWal().isRemoved(segment);
     }
 
     /** Returns whether another timeline branches off within a segment. That one's first segment has a copy of the part before. */
@@ -321,7 +317,7 @@ public final class WalSurvey {
                             one -> record.set(Fingerprint.of(one)));
             Fingerprint print = record.get();
             // If the repository has both contents, the plan asks for the branch.
-            if (print != null && !stored.rivals().segments().containsKey(segment)) {
+            if (print != null && !stored.rivalSegments().contains(segment)) {
                 unproven.add(new Unproven(listing, segment, print));
             }
         }

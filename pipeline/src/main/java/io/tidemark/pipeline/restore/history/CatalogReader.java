@@ -1,11 +1,7 @@
 package io.tidemark.pipeline.restore.history;
 
-import static java.util.Objects.requireNonNull;
-
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SecondObject;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -16,18 +12,14 @@ import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.StoredContent;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Reads what a plan needs from one repository: manifests, history files, and when an object was written. Nothing is read before
+ * Reads what a plan needs from one repository: manifests, and when an object was written. Nothing is read before
  * subscription.
  */
 public final class CatalogReader {
@@ -52,26 +44,6 @@ public final class CatalogReader {
                 ? Mono.just(header)
                 : Mono.error(
                         new IntegrityFailed("manifest of backup " + label + " says that it is of " + header.label()));
-    }
-
-    /** Reads the history file of a timeline. */
-    Mono<Timelines.Known> history(SystemIdentifier system, TimelineId timeline) {
-        return history(ObjectNames.history(system, timeline), timeline);
-    }
-
-    /** Reads a history file from an object with another name, such as a rival. */
-    Mono<Timelines.Known> history(ObjectName name, TimelineId timeline) {
-        return small(name).map(file -> {
-            try {
-                TimelineHistory history = TimelineHistory.parse(
-                        timeline, StandardCharsets.ISO_8859_1.decode(file.text).toString());
-                TimelinePath.of(history);
-                return new Timelines.Known(
-                        history, file.facts.text("written").map(UtcTime::parse).orElse(null));
-            } catch (IllegalArgumentException e) {
-                throw new IntegrityFailed(timeline + ".history: " + e.getMessage(), e);
-            }
-        });
     }
 
     /** Emits what an object says about the file that it holds. Empty if there is no such object. */
@@ -100,29 +72,5 @@ public final class CatalogReader {
         return SecondObject.readWithFallback(
                         source.objects(), segment, found -> source.objects().facts(found))
                 .flatMap(facts -> Mono.justOrEmpty(SegmentEnding.completeUntil(facts)));
-    }
-
-    /** The content of a small file, and the facts that are stored with it. */
-    private static final class Small {
-        private final ByteBuffer text;
-        private final Facts facts;
-
-        Small(ByteBuffer text, Facts facts) {
-            this.text = text;
-            this.facts = facts;
-        }
-    }
-
-    private Mono<Small> small(ObjectName name) {
-        return SecondObject.readWithFallback(source.objects(), name, this::read);
-    }
-
-    private Mono<Small> read(ObjectName name) {
-        return Mono.defer(() -> {
-            AtomicReference<Facts> facts = new AtomicReference<>();
-            return source.objects()
-                    .smallFile(name, TimelineHistory.MAX_BYTES, facts::set)
-                    .map(text -> new Small(text, requireNonNull(facts.get())));
-        });
     }
 }

@@ -4,9 +4,13 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.SecondObject;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchReading;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.branch.StoredContent;
@@ -26,30 +30,30 @@ import reactor.core.publisher.Mono;
  * must say which one the restore follows.
  */
 public final class HistoryChoice {
-    private final CatalogReader catalog;
+    private final RestoreSource source;
     private final RestoreRequest request;
-    private final String repository;
+
     private final Map<TimelineId, List<StoredContent>> undecided = new TreeMap<>();
     private final Map<TimelineId, StoredContent> chosen = new TreeMap<>();
 
-    public HistoryChoice(CatalogReader catalog, RestoreRequest request, String repository) {
-        this.catalog = catalog;
+    public HistoryChoice(RestoreSource source, RestoreRequest request) {
+        this.source = source;
         this.request = request;
-        this.repository = repository;
     }
 
     /** Reads the history file that the user has chosen, or else the one that was stored first. */
-    public Mono<Timelines.Known> history(Inventory.OfSystem system, TimelineId timeline) {
+    public Mono<StoredHistory> history(Restorable system, TimelineId timeline) {
         List<CatalogName> names = new ArrayList<>();
         names.add(new CatalogName.History(system.system(), timeline));
-        names.addAll(system.rivals().of(timeline));
+        names.addAll(system.rivalsOf(timeline));
         if (names.size() == 1) {
-            return catalog.history(system.system(), timeline);
+            return StoredHistory.read(source.objects(), system.system(), timeline);
         }
         String file = timeline + ".history";
         return Flux.fromIterable(names)
                 .transform(inTurn(
-                        name -> catalog.content(file, name)
+                        name -> new CatalogReader(source)
+                                .content(file, name)
                                 // the seal of this object fits no key: anybody who may write into the repository may
                                 // have put it there
                                 .onErrorResume(
@@ -66,8 +70,7 @@ public final class HistoryChoice {
                 .flatMap(contents -> history(system, timeline, contents));
     }
 
-    private Mono<Timelines.Known> history(
-            Inventory.OfSystem system, TimelineId timeline, List<StoredContent> contents) {
+    private Mono<StoredHistory> history(Restorable system, TimelineId timeline, List<StoredContent> contents) {
         Optional<StoredContent> asked = contents.stream()
                 .filter(content -> request.branches().stream().anyMatch(name -> name.isOf(content)))
                 .findFirst();
@@ -79,8 +82,11 @@ public final class HistoryChoice {
             }
         }
         return asked.isPresent()
-                ? catalog.history(asked.get().object(), timeline)
-                : catalog.history(system.system(), timeline);
+                ? SecondObject.readWithFallback(
+                        source.objects(),
+                        asked.get().object(),
+                        name -> StoredHistory.in(source.objects(), name, timeline))
+                : StoredHistory.read(source.objects(), system.system(), timeline);
     }
 
     /** Throws {@link BranchUndecided} if a timeline on the path has two history files and the user has not chosen one. */
@@ -89,7 +95,7 @@ public final class HistoryChoice {
             if (path.leg(entry.getKey()).isPresent()) {
                 throw new BranchUndecided(new RefusedForSafety(
                         "timeline " + entry.getKey().number()
-                                + " on the way to the target was begun twice, as repository \"" + repository
+                                + " on the way to the target was begun twice, as repository \"" + source.name()
                                 + "\" shows: two servers were promoted and gave it the same number",
                         entry.getValue().stream().map(HistoryChoice::line).toList(),
                         "choose the one whose rows you want: --branch with one of these names"));

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
@@ -12,6 +12,8 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreSource;
@@ -24,11 +26,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -39,7 +41,7 @@ import reactor.core.publisher.Mono;
 public final class ParallelTimelines {
 
     private final RestoreSource source;
-    private final Inventory.OfSystem system;
+    private final Restorable system;
     private final Timelines timelines;
     private final List<Header> backups;
 
@@ -59,26 +61,35 @@ public final class ParallelTimelines {
         }
     }
 
-    public ParallelTimelines(
-            RestoreSource source, Inventory.OfSystem system, Timelines timelines, List<Header> backups) {
+    public ParallelTimelines(RestoreSource source, Restorable system, Timelines timelines, List<Header> backups) {
         this.source = source;
         this.system = system;
         this.timelines = timelines;
         this.backups = List.copyOf(backups);
     }
 
-    /** Emits the timelines that were in use beside a path, oldest first. Abandoned ones are left out. */
-    public Mono<List<Parallel>> beside(TimelinePath path) {
-        return Flux.fromIterable(new TreeSet<>(timelines.forksFrom(path)))
-                .transform(inTurn(timeline -> parallel(path, timeline), 1))
-                .collectList();
+    /** Returns the timelines that were in use beside a path, oldest first. Abandoned ones are left out. */
+    List<Parallel> beside(TimelinePath path) {
+        TimelineStart start = new TimelineStart(source, system.system(), timelines.size());
+        List<Parallel> found = new ArrayList<>();
+        for (TimelineId timeline : new TreeSet<>(timelines.forksFrom(path))) {
+            path.after(timeline)
+                    .ifPresent(newer -> timelines
+                            .known(newer)
+                            .flatMap(start::atTheLatest)
+                            .flatMap(begun -> useAfter(path, timeline, begun)
+                                    .map(sign -> new Parallel(timeline, newer, begun, sign)))
+                            .ifPresent(found::add));
+        }
+        return found;
     }
 
-    /** Fails with {@link BranchUndecided} if another timeline was in use beside the path. */
-    public Mono<Void> requireNone(TimelinePath path) {
-        return beside(path)
-                .filter(found -> !found.isEmpty())
-                .flatMap(found -> Mono.error(undecided(path.timeline(), found, timelines.lines())));
+    /** Throws {@link BranchUndecided} if another timeline was in use beside the path. */
+    public void requireNone(TimelinePath path) {
+        List<Parallel> found = beside(path);
+        if (!found.isEmpty()) {
+            throw undecided(path.timeline(), found, timelines.lines());
+        }
     }
 
     /**
@@ -109,70 +120,58 @@ public final class ParallelTimelines {
                 + ". To decide for good, stop the server that is not production, and name its timeline: tidemark timeline --abandon N";
     }
 
-    private Mono<Parallel> parallel(TimelinePath path, TimelineId timeline) {
-        return Mono.justOrEmpty(path.after(timeline))
-                .flatMap(newer -> begun(newer)
-                        .flatMap(begun -> useAfter(path, timeline, begun)
-                                .map(sign -> new Parallel(timeline, newer, begun, sign))));
-    }
-
-    /** Emits a time at which the timeline had begun for certain, as early as possible. */
-    private Mono<Instant> begun(TimelineId timeline) {
-        return Mono.justOrEmpty(timelines.known(timeline))
-                .flatMap(known -> new TimelineStart(source, system.system(), timelines.size()).atTheLatest(known));
-    }
-
-    /** Emits what shows that a timeline was in use after a time, beside the path. Empty if nothing does. */
-    Mono<String> useAfter(TimelinePath path, TimelineId timeline, Instant time) {
-        Optional<String> backup = backups.stream()
-                .filter(one ->
-                        one.origin() == BackupOrigin.PRIMARY && one.timeline().equals(timeline))
-                .filter(one -> one.start().time().isAfter(time))
-                .filter(one ->
-                        !path.contains(new WalLocation(timeline, one.stop().lsn())))
-                .max(Comparator.comparing(Header::label))
-                .map(one -> "backup " + one.label() + " was taken on it");
-        Optional<Instant> unarchived = system.unarchived().lastCommit(timeline).filter(time::isBefore);
-        if (unarchived.isPresent()) {
-            return Mono.just("the old cluster's last commit is of " + TargetTime.setting(unarchived.get()));
-        }
-        return Mono.justOrEmpty(timelines.beside(path, timeline))
-                .filterWhen(span -> isArchivedAfter(span.last(), time))
-                .flatMap(span -> commitAfter(span, time))
-                .switchIfEmpty(Mono.justOrEmpty(backup));
+    /** Returns what shows that a timeline was in use after a time, beside the path. Empty if nothing does. */
+    Optional<String> useAfter(TimelinePath path, TimelineId timeline, Instant time) {
+        return system.unarchived()
+                .lastCommit(timeline)
+                .filter(time::isBefore)
+                .map(last -> "the old cluster's last commit is of " + TargetTime.setting(last))
+                .or(() -> timelines
+                        .beside(path, timeline)
+                        .filter(span -> isArchivedAfter(span.last(), time))
+                        .flatMap(span -> commitAfter(span, time)))
+                .or(() -> backups.stream()
+                        .filter(one -> one.origin() == BackupOrigin.PRIMARY
+                                && one.timeline().equals(timeline))
+                        .filter(one -> one.start().time().isAfter(time) && !path.contains(one))
+                        .max(Comparator.comparing(Header::label))
+                        .map(one -> "backup " + one.label() + " was taken on it"));
     }
 
     /** True also if that is not known. */
-    private Mono<Boolean> isArchivedAfter(WalSegmentName segment, Instant time) {
-        return new StoredSegments(source.objects(), system.system())
+    private boolean isArchivedAfter(WalSegmentName segment, Instant time) {
+        return await(new StoredSegments(source.objects(), system.system())
                 .find(segment)
                 .flatMap(form -> new CatalogReader(source).written(form.name().objectName()))
                 .map(time::isBefore)
-                .onErrorReturn(Unreadable::isAboutOneObject, true);
+                .onErrorReturn(Unreadable::isAboutOneObject, true));
     }
 
-    /** The last commit in a segment. */
-    private record Commit(WalSegmentName segment, Instant time) {}
-
-    private Mono<String> commitAfter(LogSpan span, Instant time) {
+    private Optional<String> commitAfter(LogSpan span, Instant time) {
         ArchivedLog log = new ArchivedLog(source.objects(), system.system(), timelines.size());
-        return log.search(
+        Map.Entry<WalSegmentName, Instant> last = await(log.search(
                         List.of(span),
                         LogSpan.Order.NEWEST_FIRST,
                         facts -> facts.isCut(LogFacts.Part.ENDS)
                                 || facts.ends() != null && facts.ends().commits() > 0)
-                .transform(inTurn(found -> lastCommit(log, found), 1))
+                .transform(inTurn(found -> lastCommit(log, found).map(at -> Map.entry(found.segment(), at)), 1))
                 .next()
-                .defaultIfEmpty(new Commit(span.first(), Instant.MIN))
-                .flatMap(last -> last.time().isAfter(time)
-                        ? Mono.just("its last commit is of " + TargetTime.setting(last.time()))
-                        : unread(log, new LogSpan(last.segment(), span.last()), time));
+                .defaultIfEmpty(Map.entry(span.first(), Instant.MIN)));
+        if (last.getValue().isAfter(time)) {
+            return Optional.of("its last commit is of " + TargetTime.setting(last.getValue()));
+        }
+        // A later segment that is damaged or cannot be decrypted may hold commits.
+        return log.unreadable().keySet().stream()
+                .filter(new LogSpan(last.getKey(), span.last())::contains)
+                .filter(segment -> isArchivedAfter(segment, time))
+                .findFirst()
+                .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
     }
 
-    private static Mono<Commit> lastCommit(ArchivedLog log, SegmentLog found) {
+    private static Mono<Instant> lastCommit(ArchivedLog log, SegmentLog found) {
         LogFacts.Ends ends = found.facts().ends();
         if (ends != null && ends.aborts() == 0 && !found.facts().isCut(LogFacts.Part.ENDS)) {
-            return Mono.just(new Commit(found.segment(), ends.to()));
+            return Mono.just(ends.to());
         }
         AtomicReference<Instant> last = new AtomicReference<>(Instant.MIN);
         return log.records(found.segment(), record -> {
@@ -184,16 +183,6 @@ public final class ParallelTimelines {
                 .onErrorReturn(
                         why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
                         ends == null ? Instant.MIN : ends.to())
-                .filter(time -> time.isAfter(Instant.MIN))
-                .map(time -> new Commit(found.segment(), time));
-    }
-
-    /** Emits a doubt if a late segment is damaged or cannot be decrypted, because it may hold commits. */
-    private Mono<String> unread(ArchivedLog log, LogSpan late, Instant time) {
-        return Flux.fromIterable(log.unreadable().keySet())
-                .filter(segment -> segment.compareTo(late.first()) >= 0 && segment.compareTo(late.last()) <= 0)
-                .filterWhen(segment -> isArchivedAfter(segment, time))
-                .next()
-                .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
+                .filter(time -> time.isAfter(Instant.MIN));
     }
 }

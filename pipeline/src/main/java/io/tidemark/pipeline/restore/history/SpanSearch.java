@@ -1,18 +1,19 @@
 package io.tidemark.pipeline.restore.history;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
-import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.RestoreRequest;
@@ -21,147 +22,60 @@ import io.tidemark.pipeline.restore.RestoreSource.Span;
 import io.tidemark.sinks.ObjectMissing;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
- * Finds the period to which a repository can restore a cluster. It chooses backup and timelines as a restore to the newest
- * moment would. It reads only names, headers of manifests and history files, so the daemon can ask every few minutes.
+ * Finds the period to which a repository can restore a cluster. It chooses backup and timelines as a restore to the newest moment would. It reads only
+ * names, headers of manifests and history files, so the daemon can ask every few minutes.
  */
 public final class SpanSearch {
     private static final int OPEN_AT_ONCE = 4;
 
     private final RestoreSource source;
     private final CatalogReader catalog;
+    private final Restorable system;
+    private final List<Header> backups;
+    private final Map<TimelineId, StoredHistory> histories;
 
-    public SpanSearch(RestoreSource source) {
+    private SpanSearch(RestoreSource source, Restorable system) {
         this.source = source;
         this.catalog = new CatalogReader(source);
-    }
-
-    /**
-     * Emits the period for one cluster. Empty if the repository has neither a backup nor WAL of it.
-     *
-     * @param wanted null for the cluster with the newest backup
-     */
-    public Mono<Span> of(@Nullable SystemIdentifier wanted) {
-        return stored(wanted)
-                .flatMap(stored -> stored.backups().isEmpty()
-                        ? Mono.just(new Span(
-                                stored.system().system(),
-                                0,
-                                null,
-                                null,
-                                null,
-                                List.of(),
-                                newest(stored.system()),
-                                null))
-                        : span(stored, stored.timelines()));
-    }
-
-    /** Emits the timelines that a restore may end on. Empty if the repository has no backup of the cluster. */
-    Mono<TimelinesInUse> inUse(SystemIdentifier wanted) {
-        return stored(wanted).filter(stored -> !stored.backups().isEmpty()).flatMap(stored -> {
-            Timelines timelines = stored.timelines();
-            TimelinePath newest = stored.newest(timelines);
-            ParallelTimelines search = new ParallelTimelines(source, stored.system(), timelines, stored.backups());
-            TimelineMarks marks = stored.system().marks();
-            Mono<List<String>> stillWritten = Flux.fromIterable(marks.abandoned())
-                    .transform(inTurn(
-                            timeline -> search.useAfter(
-                                            newest,
-                                            timeline,
-                                            marks.abandonedSince(timeline).orElseThrow())
-                                    .map(sign -> "timeline " + timeline.number()
-                                            + " was used after it had been abandoned: " + sign),
-                            1))
-                    .collectList();
-            return search.beside(newest)
-                    .flatMap(parallel -> Flux.fromIterable(parallel)
-                            .mapNotNull(one -> timelines.path(one.timeline()).orElse(null))
-                            .startWith(newest)
-                            .transform(inTurn(
-                                    path -> span(stored, timelines, path)
-                                            .map(span -> new TimelinesInUse.Line(path, span)),
-                                    1))
-                            .collectList()
-                            .zipWith(
-                                    stillWritten,
-                                    (lines, written) ->
-                                            new TimelinesInUse(lines, parallel, marks.abandoned(), written)));
-        });
-    }
-
-    /** What the repository has of one cluster. */
-    private record Stored(Inventory.OfSystem system, List<Header> backups, Map<TimelineId, Timelines.Known> histories) {
-
-        /** There must be a backup, because it tells the size of segments. */
-        Timelines timelines() {
-            WalSegmentSize size = backups.get(0).cluster().segmentSize();
-            system.leaveOut(size);
-            // The name does not tell a partial segment from a whole one if the segment is stored under pg_tde's
-            // encryption.
-            // But only the last segment of a timeline can be partial.
-            system.asFound().stream()
-                    .map(name -> ((CatalogName.AsFound) name.original()).segment())
-                    .forEach(segment -> system.insert(segment, size));
-            TreeSet<TimelineId> backedUp = new TreeSet<>();
-            backups.forEach(header -> backedUp.add(header.timeline()));
-            return new Timelines(histories, system.wal(), backedUp, size)
-                    .withAbandoned(system.marks().abandoned());
-        }
-
-        TimelinePath newest(Timelines timelines) {
-            return new TargetChoice(timelines, backups, RestoreRequest.latest(Path.of("/")))
-                    .choose()
-                    .path();
-        }
-    }
-
-    private Mono<Stored> stored(@Nullable SystemIdentifier wanted) {
-        return Inventory.of(source)
-                .flatMap(inventory -> Mono.justOrEmpty(chosen(inventory, wanted)))
-                .flatMap(system -> Mono.zip(
-                        headers(system).collectList(),
-                        histories(system),
-                        (backups, known) -> new Stored(system, backups, known)));
-    }
-
-    /** Chooses a cluster. After a major upgrade the repository has two; the newest backup belongs to the one in use. */
-    private static Optional<Inventory.OfSystem> chosen(Inventory inventory, @Nullable SystemIdentifier wanted) {
-        return inventory.systems().values().stream()
-                .filter(system -> wanted == null || system.system().equals(wanted))
-                .filter(system -> !system.manifests().isEmpty() || !system.wal().isEmpty())
-                .max(Comparator.comparing(system -> system.manifests().isEmpty()
-                        ? ""
-                        : system.manifests().lastKey().value()));
-    }
-
-    private Flux<Header> headers(Inventory.OfSystem system) {
-        return Flux.fromIterable(system.manifests().keySet())
-                .filter(label -> !system.expired().containsKey(label))
+        this.system = system;
+        this.backups = awaitList(Flux.fromIterable(system.inventory().unexpired())
                 .flatMapSequential(
                         label -> catalog.manifest(system.system(), label)
                                 .next()
                                 .ofType(Header.class)
-                                .onErrorResume(SpanSearch::isDamage, damage -> Mono.empty()),
-                        OPEN_AT_ONCE);
+                                .onErrorComplete(SpanSearch::isDamage),
+                        OPEN_AT_ONCE));
+        this.histories = system.inventory().readHistories((timeline, why) -> isDamage(why));
     }
 
-    private Mono<Map<TimelineId, Timelines.Known>> histories(Inventory.OfSystem system) {
-        return Flux.fromIterable(system.histories())
-                .flatMapSequential(
-                        timeline -> catalog.history(system.system(), timeline)
-                                .onErrorResume(SpanSearch::isDamage, damage -> Mono.empty()),
-                        OPEN_AT_ONCE)
-                .collect(HashMap::new, (all, known) -> all.put(known.history().timeline(), known));
+    /**
+     * Reads what the repository has of one cluster. Empty if it has neither a backup nor WAL of it.
+     *
+     * @param wanted null for the cluster with the newest backup, which is the one in use after a major upgrade
+     */
+    public static Optional<SpanSearch> of(RestoreSource source, @Nullable SystemIdentifier wanted) {
+        return Restorable.of(source).stream()
+                .filter(system -> wanted == null || system.system().equals(wanted))
+                .filter(system -> !newestLabel(system).isEmpty()
+                        || !system.wal().timelines().isEmpty())
+                .max(Comparator.comparing(SpanSearch::newestLabel))
+                .map(system -> new SpanSearch(source, system));
+    }
+
+    private static String newestLabel(Restorable system) {
+        return system.inventory().manifests().isEmpty()
+                ? ""
+                : system.inventory().manifests().lastKey().value();
     }
 
     /** Returns whether the error is damage in one backup or history file. The search then goes on with the others. */
@@ -170,79 +84,101 @@ public final class SpanSearch {
                 && (ours.kind() == FailureKind.INTEGRITY || ours.kind() == FailureKind.NOT_IN_THIS_VERSION);
     }
 
-    private Mono<Span> span(Stored stored, Timelines timelines) {
-        return span(stored, timelines, stored.newest(timelines));
-    }
-
-    private Mono<Span> span(Stored stored, Timelines timelines, TimelinePath path) {
-        return span(stored.system(), timelines.size(), Reached.along(path, timelines, stored.backups()));
-    }
-
-    private Mono<Span> span(Inventory.OfSystem system, WalSegmentSize size, List<Reached> usable) {
-        WalSegmentName newest = newest(system);
-        if (usable.isEmpty()) {
-            return Mono.just(new Span(system.system(), 0, null, null, null, List.of(), newest, size));
+    /** Returns the period on the way to the newest moment. */
+    public Span span() {
+        if (backups.isEmpty()) {
+            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), null);
         }
-        Reached last = usable.get(usable.size() - 1);
+        Timelines timelines = timelines();
+        return span(timelines, newest(timelines));
+    }
+
+    /** Returns the timelines that a restore may end on. */
+    TimelinesInUse inUse() {
+        if (backups.isEmpty()) {
+            return TimelinesInUse.NO_CHOICE;
+        }
+        Timelines timelines = timelines();
+        TimelinePath newest = newest(timelines);
+        ParallelTimelines search = new ParallelTimelines(source, system, timelines, backups);
+        List<ParallelTimelines.Parallel> parallel = search.beside(newest);
+        List<TimelinesInUse.Line> lines = Stream.concat(
+                        Stream.of(newest), parallel.stream().flatMap(one -> timelines.path(one.timeline()).stream()))
+                .map(path -> new TimelinesInUse.Line(path, span(timelines, path)))
+                .toList();
+        List<String> stillWritten = new ArrayList<>();
+        for (TimelineId timeline : system.marks().abandoned()) {
+            search.useAfter(
+                            newest,
+                            timeline,
+                            system.marks().abandonedSince(timeline).orElseThrow())
+                    .ifPresent(sign -> stillWritten.add(
+                            "timeline " + timeline.number() + " was used after it had been abandoned: " + sign));
+        }
+        return new TimelinesInUse(lines, parallel, system.marks().abandoned(), stillWritten);
+    }
+
+    private Timelines timelines() {
+        WalSegmentSize size = backups.get(0).cluster().segmentSize();
+        system.leaveOut(size);
+        // The name does not tell a partial segment from a whole one if the segment is stored under pg_tde's encryption.
+        // But only the last segment of a timeline can be partial.
+        system.asFound().forEach(name -> system.insert(Restorable.segment(name), size));
+        return system.timelines(histories, backups).withAbandoned(system.marks().abandoned());
+    }
+
+    private TimelinePath newest(Timelines timelines) {
+        return new TargetChoice(timelines, backups, RestoreRequest.latest(Path.of("/")))
+                .choose()
+                .path();
+    }
+
+    private Span span(Timelines timelines, TimelinePath path) {
+        WalSegmentSize size = timelines.size();
+        List<Header> usable = backups.stream()
+                .filter(backup -> path.contains(backup) && timelines.isWhole(backup, path))
+                .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
+                .toList();
+        if (usable.isEmpty()) {
+            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), size);
+        }
+        Header last = usable.get(usable.size() - 1);
+        WalReach wal = timelines.reach(path, last.redo());
         Instant from = usable.stream()
-                .filter(one -> one.end().equals(last.end()))
-                .map(one -> one.backup().stop().time())
+                .filter(backup -> timelines.reach(path, backup.redo()).end(size).equals(wal.end(size)))
+                .map(backup -> backup.stop().time())
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
-        Instant stopped = last.backup().stop().time();
-        return archived(system.system(), last.wal().through())
+        Instant stopped = last.stop().time();
+        Instant until = Optional.ofNullable(wal.through())
+                .flatMap(this::archived)
                 .filter(stopped::isBefore)
-                .defaultIfEmpty(stopped)
-                .map(until -> new Span(
-                        system.system(),
-                        usable.size(),
-                        stopped,
-                        from,
-                        until,
-                        last.wal().gaps().stream().map(WalReach.Gap::first).toList(),
-                        newest,
-                        size));
+                .orElse(stopped);
+        return new Span(
+                system.system(),
+                usable.size(),
+                stopped,
+                from,
+                until,
+                wal.gaps().stream().map(WalReach.Gap::first).toList(),
+                newestWal(),
+                size);
     }
 
-    private Mono<Instant> archived(SystemIdentifier system, @Nullable WalSegmentName segment) {
-        return segment == null
-                ? Mono.empty()
-                : new StoredSegments(source.objects(), system)
-                        .find(segment)
-                        .map(form -> form.name().objectName())
-                        .flatMap(name -> catalog.completeUntil(name).switchIfEmpty(catalog.written(name)))
-                        .onErrorResume(ObjectMissing.class, missing -> Mono.empty());
+    private Optional<Instant> archived(WalSegmentName segment) {
+        return awaitOptional(new StoredSegments(source.objects(), system.system())
+                .find(segment)
+                .map(form -> form.name().objectName())
+                .flatMap(name -> catalog.completeUntil(name).switchIfEmpty(catalog.written(name)))
+                .onErrorComplete(ObjectMissing.class));
     }
 
-    private static @Nullable WalSegmentName newest(Inventory.OfSystem system) {
-        return system.wal().values().stream()
-                .flatMap(runs -> runs.last().stream())
-                .filter(last -> !system.marks().abandoned().contains(last.timeline()))
-                .max(Comparator.naturalOrder())
+    private @Nullable WalSegmentName newestWal() {
+        return system.wal().timelines().descendingSet().stream()
+                .filter(timeline -> !system.marks().abandoned().contains(timeline))
+                .findFirst()
+                .flatMap(system.wal()::extent)
+                .map(LogSpan::last)
                 .orElse(null);
-    }
-
-    /** A backup that can be restored, and how far the WAL after it goes without a gap. */
-    private record Reached(Header backup, WalReach wal, Lsn end) {
-
-        /** Returns the backups on the path that have all the WAL they need themselves, oldest first. */
-        static List<Reached> along(TimelinePath path, Timelines timelines, List<Header> headers) {
-            return headers.stream()
-                    .filter(backup -> path.contains(
-                            new WalLocation(backup.timeline(), backup.stop().lsn())))
-                    .map(backup -> {
-                        WalReach wal = timelines.reach(path, backup.redo());
-                        return new Reached(backup, wal, wal.end(timelines.size()));
-                    })
-                    .filter(Reached::isWhole)
-                    .sorted(Comparator.comparing(one -> one.backup().stop().lsn()))
-                    .toList();
-        }
-
-        /** The backup of a stopped directory contains the WAL that it needs. */
-        private boolean isWhole() {
-            return backup.origin() == BackupOrigin.STOPPED
-                    || !end.isBefore(backup.stop().lsn());
-        }
     }
 }

@@ -2,9 +2,10 @@ package io.tidemark.pipeline.restore.history;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -18,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -144,8 +144,11 @@ public final class TargetChoice {
     private List<TimelinePath> begunBy(Instant time) {
         return wanted(
                 timelines.newestFirst().stream()
-                        .filter(timeline ->
-                                timelines.begun(timeline).filter(time::isBefore).isEmpty())
+                        .filter(timeline -> timelines
+                                .known(timeline)
+                                .map(StoredHistory::begun)
+                                .filter(time::isBefore)
+                                .isEmpty())
                         .toList(),
                 timelines::isDeadEnd);
     }
@@ -165,13 +168,8 @@ public final class TargetChoice {
         TimelinePath path = timelines.path(backup.timeline()).orElseThrow(() -> missingHistory(backup.timeline()));
         // If the timeline was left in the backup's last segment, only the next timeline has that segment.
         return Stream.concat(Stream.of(path), all().stream())
-                .filter(one -> one.contains(
-                        new WalLocation(backup.timeline(), backup.stop().lsn())))
-                .filter(one -> backup.origin() == BackupOrigin.STOPPED
-                        || !timelines
-                                .reach(one, backup.redo())
-                                .end(timelines.size())
-                                .isBefore(backup.stop().lsn()))
+                .filter(one -> one.contains(backup))
+                .filter(one -> timelines.isWhole(backup, one))
                 .findFirst()
                 .filter(one -> !one.equals(path))
                 .map(later -> new Choice(backup, later, "which has the backup's last WAL"))
@@ -237,8 +235,7 @@ public final class TargetChoice {
 
     private Optional<Header> newestOn(TimelinePath path) {
         return backups.stream()
-                .filter(backup -> path.contains(
-                        new WalLocation(backup.timeline(), backup.stop().lsn())))
+                .filter(backup -> path.contains(backup))
                 .filter(this::endsBeforeTarget)
                 .max(Comparator.comparing((Header backup) -> backup.start().lsn()));
     }
@@ -253,10 +250,7 @@ public final class TargetChoice {
 
     private RefusedForSafety noBackup(List<TimelinePath> paths) {
         Optional<Header> nearest = backups.stream()
-                .filter(backup -> paths.isEmpty()
-                        || paths.stream()
-                                .anyMatch(path -> path.contains(new WalLocation(
-                                        backup.timeline(), backup.stop().lsn()))))
+                .filter(backup -> paths.isEmpty() || paths.stream().anyMatch(path -> path.contains(backup)))
                 .filter(backup -> !endsBeforeTarget(backup))
                 .min(Comparator.comparing(backup -> backup.stop().lsn()));
         if (nearest.isEmpty()) {
@@ -283,7 +277,7 @@ public final class TargetChoice {
      * lie on it.
      */
     private void requireHistories(TimelinePath path) {
-        for (TimelineId timeline : new TreeSet<>(timelines.withoutHistory())) {
+        for (TimelineId timeline : timelines.withoutHistory()) {
             if (timeline.compareTo(path.timeline()) > 0) {
                 throw missingHistory(timeline);
             }

@@ -1,18 +1,21 @@
 package io.tidemark.pipeline.restore.history;
 
-import io.tidemark.crypto.postgres.Lsn;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.SourceLost;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import reactor.core.publisher.Mono;
+import java.util.Optional;
 
 /**
  * Finds out when a timeline began, from the first record in its WAL. The history file only tells when it was archived. That is
@@ -33,45 +36,41 @@ public final class TimelineStart {
      * Returns the same timeline with the time of its promotion. Returns it unchanged if its WAL is not archived or cannot be
      * read.
      */
-    public Mono<Timelines.Known> exactly(Timelines.Known known) {
-        List<TimelineHistory.Ancestor> ancestors = known.history().ancestors();
+    public StoredHistory exactly(StoredHistory known) {
         Instant archived = known.begun();
-        if (ancestors.isEmpty() || archived == null) {
-            return Mono.just(known);
+        if (known.parent().isEmpty() || archived == null) {
+            return known;
         }
         TimelineId timeline = known.history().timeline();
-        Lsn fork = ancestors.get(ancestors.size() - 1).end();
-        WalSegmentName segment = WalSegmentName.of(timeline, fork, size);
-        return new ArchivedLog(source.objects(), system, size)
-                .of(segment)
-                .flatMapIterable(found -> found.facts().newTimelines())
-                .filter(begun -> begun.timeline().equals(timeline))
-                .next()
+        WalSegmentName segment =
+                WalSegmentName.of(timeline, known.parent().orElseThrow().end(), size);
+        return awaitOptional(new ArchivedLog(source.objects(), system, size)
+                        .of(segment)
+                        .onErrorComplete(SourceLost::isWhy))
+                .flatMap(found -> found.facts().newTimelines().stream()
+                        .filter(begun -> begun.timeline().equals(timeline))
+                        .findFirst())
                 .map(LogFacts.NewTimeline::time)
                 .filter(archived::isAfter)
-                .map(begun -> new Timelines.Known(known.history(), begun))
-                .onErrorResume(SourceLost::isWhy, why -> Mono.empty())
-                .defaultIfEmpty(known);
+                .map(begun -> new StoredHistory(known.history(), begun))
+                .orElse(known);
     }
 
     /**
-     * Emits a time at which the timeline had begun for certain. Empty for the first timeline. A checkpoint has only whole seconds,
+     * Returns a time at which the timeline had begun for certain. Empty for the first timeline. A checkpoint has only whole seconds,
      * so the promotion may have been up to a second later than it says.
      */
-    Mono<Instant> atTheLatest(Timelines.Known known) {
-        return Mono.justOrEmpty(known.begun())
-                .flatMap(archived -> exactly(known)
-                        .mapNotNull(Timelines.Known::begun)
-                        .map(begun -> begun.getNano() == 0 ? begun.plusSeconds(1) : begun)
-                        .filter(archived::isAfter)
-                        .defaultIfEmpty(archived));
+    Optional<Instant> atTheLatest(StoredHistory known) {
+        return Optional.ofNullable(known.begun()).map(archived -> {
+            Instant begun = requireNonNull(exactly(known).begun());
+            return Collections.min(List.of(archived, begun.getNano() == 0 ? begun.plusSeconds(1) : begun));
+        });
     }
 
     /** Does the same for a timeline whose history file is not read yet. */
-    public Mono<Instant> atTheLatest(TimelineId timeline) {
-        return new CatalogReader(source)
-                .history(system, timeline)
-                .onErrorComplete(SourceLost::isWhy)
+    public Optional<Instant> atTheLatest(TimelineId timeline) {
+        return awaitOptional(
+                        StoredHistory.read(source.objects(), system, timeline).onErrorComplete(SourceLost::isWhy))
                 .flatMap(this::atTheLatest);
     }
 }

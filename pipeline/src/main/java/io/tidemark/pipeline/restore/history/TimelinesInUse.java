@@ -3,13 +3,13 @@ package io.tidemark.pipeline.restore.history;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.restore.RestoreSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
-import reactor.core.publisher.Mono;
 
 /**
  * The timelines of a cluster that a restore to the newest moment may end on.
@@ -39,13 +39,15 @@ public record TimelinesInUse(
     }
 
     /** Looks at a system of a repository. Lists the repository again, but only if the system has several timelines. */
-    public static Mono<TimelinesInUse> of(Repository repository, RootInfo.SystemOf system) {
-        return system.timelines().size() < 2 ? Mono.just(NO_CHOICE) : of(repository, system.system());
+    public static TimelinesInUse of(Repository repository, Inventory system) {
+        return system.timelines().size() < 2 ? NO_CHOICE : of(repository, system.system());
     }
 
     /** Fails with the store's errors, and as a restore does if a history file is missing. */
-    public static Mono<TimelinesInUse> of(Repository repository, SystemIdentifier system) {
-        return new SpanSearch(RestoreSource.of(repository)).inUse(system).defaultIfEmpty(NO_CHOICE);
+    public static TimelinesInUse of(Repository repository, SystemIdentifier system) {
+        return SpanSearch.of(RestoreSource.of(repository), system)
+                .map(SpanSearch::inUse)
+                .orElse(NO_CHOICE);
     }
 
     /** Whether a restore asks which timeline is meant. */

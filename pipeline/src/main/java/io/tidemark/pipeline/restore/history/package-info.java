@@ -1,8 +1,7 @@
 /**
- * Finds the way from a backup to the target through the timelines that a repository has.
- * Start with {@link io.tidemark.pipeline.restore.history.Inventory}, which is the result of one listing, and {@link
- * io.tidemark.pipeline.restore.history.TimelinePath}, which is the way.
- * Flow: listing -> Inventory -> Timelines -> TargetChoice (timeline and backup) -> WalReach (how far the WAL goes without a gap).
+ * Chooses the way from a backup to the target through the timelines that a repository has.
+ * Start with {@link io.tidemark.pipeline.restore.history.Restorable}, which is the result of one listing.
+ * Flow: Inventory -> Restorable -> Timelines -> TargetChoice (timeline and backup) -> ParallelTimelines (whether a person must choose).
  * Source: PostgreSQL 17, documentation, "Timelines".
  */
 @NullMarked

@@ -10,11 +10,11 @@ import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.directory.UnarchivedWal;
-import io.tidemark.pipeline.restore.history.Inventory;
-import io.tidemark.pipeline.restore.history.TimelinePath;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -46,7 +46,7 @@ public final class ReplayedLog {
     private final ArchivedLog archived;
 
     public ReplayedLog(
-            RestoreSource source, Inventory.OfSystem held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
+            RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
         this.stored =
                 new StoredSegments(source.objects(), held.system(), segment -> branch.objectOf(held.system(), segment));
         this.unarchived = held.unarchived();

@@ -1,14 +1,19 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -17,16 +22,13 @@ import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
-import io.tidemark.pipeline.restore.history.Inventory;
-import io.tidemark.pipeline.restore.history.TimelinePath;
-import io.tidemark.pipeline.restore.history.Timelines;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -59,33 +61,27 @@ final class ClusterReader {
      * @param backups the backups that may be used, at least one
      * @param histories the timelines that have a history file
      */
-    record StoredCluster(Inventory.OfSystem system, List<Header> backups, Map<TimelineId, Timelines.Known> histories) {
+    record StoredCluster(Restorable system, List<Header> backups, Map<TimelineId, StoredHistory> histories) {
         WalSegmentSize segmentSize() {
             return backups.get(0).cluster().segmentSize();
         }
 
         Timelines timelines() {
-            TreeSet<TimelineId> backedUp = new TreeSet<>();
-            backups.forEach(backup -> backedUp.add(backup.timeline()));
-            return new Timelines(histories, system.wal(), backedUp, segmentSize());
+            return system.timelines(histories, backups);
         }
 
         /** Returns the redo positions of the backups on a path. */
         List<Lsn> redosOn(TimelinePath path) {
-            return backups.stream()
-                    .filter(one -> path.contains(
-                            new WalLocation(one.timeline(), one.stop().lsn())))
-                    .map(Header::redo)
-                    .toList();
+            return backups.stream().filter(path::contains).map(Header::redo).toList();
         }
 
         /** Adds segments that the repository has only in another form: under pg_tde's encryption, or as a second content of the same name. */
         void countOtherForms(WalAsFound asFound) {
             asFound.segments().forEach(segment -> system.insert(segment, segmentSize()));
-            system.rivals().segments().keySet().forEach(rival -> system.insert(rival, segmentSize()));
+            system.rivalSegments().forEach(rival -> system.insert(rival, segmentSize()));
         }
 
-        StoredCluster withHistories(Map<TimelineId, Timelines.Known> others) {
+        StoredCluster withHistories(Map<TimelineId, StoredHistory> others) {
             return new StoredCluster(system, backups, others);
         }
 
@@ -98,7 +94,7 @@ final class ClusterReader {
      * Fails if the repository has no backup that can be used, or if it has several clusters and the request does not say which.
      */
     Mono<StoredCluster> read() {
-        return Inventory.of(source)
+        return sequential(() -> Restorable.of(source))
                 .map(this::systemOf)
                 .flatMap(system -> Mono.zip(
                         headers(system).collectList(),
@@ -122,14 +118,14 @@ final class ClusterReader {
         }
     }
 
-    private Inventory.OfSystem systemOf(Inventory inventory) {
-        SortedMap<SystemIdentifier, Inventory.OfSystem> systems = inventory.systems();
+    private Restorable systemOf(List<Restorable> systems) {
         SystemIdentifier asked = request.system();
         BackupLabel label = request.backup();
-        List<Inventory.OfSystem> fitting = systems.values().stream()
-                .filter(system -> !system.manifests().isEmpty())
+        List<Restorable> fitting = systems.stream()
+                .filter(system -> !system.inventory().manifests().isEmpty())
                 .filter(system -> asked == null || system.system().equals(asked))
-                .filter(system -> label == null || system.manifests().containsKey(label))
+                .filter(system ->
+                        label == null || system.inventory().manifests().containsKey(label))
                 .toList();
         if (fitting.size() == 1) {
             return fitting.get(0);
@@ -150,24 +146,28 @@ final class ClusterReader {
                 "say which: --system-identifier, or --backup with a label");
     }
 
-    private static String backupsThere(SortedMap<SystemIdentifier, Inventory.OfSystem> systems) {
-        List<String> labels = systems.values().stream()
-                .flatMap(system -> system.manifests().keySet().stream())
+    private static String backupsThere(List<Restorable> systems) {
+        List<String> labels = systems.stream()
+                .flatMap(system -> system.inventory().manifests().keySet().stream())
                 .map(BackupLabel::toString)
                 .toList();
         return labels.isEmpty() ? "make one with tidemark backup" : "it has: " + String.join(", ", labels);
     }
 
-    private Flux<Header> headers(Inventory.OfSystem system) {
+    private Flux<Header> headers(Restorable system) {
         BackupLabel asked = request.backup();
-        return Flux.fromIterable(system.manifests().keySet())
+        return Flux.fromIterable(system.inventory().manifests().keySet())
                 .filter(label -> asked == null ? !hasExpired(system, label) : label.equals(asked))
                 .doOnNext(label -> noteExpired(system, label))
                 .flatMapSequential(label -> header(system, label), OPEN_AT_ONCE);
     }
 
-    private boolean hasExpired(Inventory.OfSystem system, BackupLabel label) {
-        boolean expired = system.expired().containsKey(label);
+    private static @Nullable Tombstone tombstone(Restorable system, BackupLabel label) {
+        return requireNonNull(system.inventory().manifests().get(label)).tombstone();
+    }
+
+    private boolean hasExpired(Restorable system, BackupLabel label) {
+        boolean expired = tombstone(system, label) != null;
         if (expired) {
             note("backup " + label + " has expired and was not considered; `tidemark expire --undo " + label
                     + "` brings it back");
@@ -176,8 +176,8 @@ final class ClusterReader {
     }
 
     /** Notes that the backup which the user has asked for will be deleted soon. */
-    private void noteExpired(Inventory.OfSystem system, BackupLabel label) {
-        Tombstone tombstone = system.expired().get(label);
+    private void noteExpired(Restorable system, BackupLabel label) {
+        Tombstone tombstone = tombstone(system, label);
         if (tombstone != null) {
             note("backup " + label + " has expired and is deleted from " + tombstone.until()
                     + " on: keep it with `tidemark expire --undo " + label + "`");
@@ -188,7 +188,7 @@ final class ClusterReader {
      * Reads the header of a backup. A damaged manifest is left out, so that the other backups can still be used, unless the
      * user has asked for this backup.
      */
-    private Mono<Header> header(Inventory.OfSystem system, BackupLabel label) {
+    private Mono<Header> header(Restorable system, BackupLabel label) {
         Mono<Header> header = catalog.manifest(system.system(), label).next().flatMap(first -> header(label, first));
         if (request.backup() != null) {
             return header;
@@ -220,14 +220,14 @@ final class ClusterReader {
                 : Mono.error(new RefusedForSafety("backup " + label + " was abandoned: there is nothing to restore"));
     }
 
-    private Mono<Map<TimelineId, Timelines.Known>> histories(Inventory.OfSystem system) {
-        return Flux.fromIterable(system.histories())
+    private Mono<Map<TimelineId, StoredHistory>> histories(Restorable system) {
+        return Flux.fromIterable(system.inventory().histories())
                 .flatMapSequential(timeline -> history(system, timeline), OPEN_AT_ONCE)
                 .collect(HashMap::new, (all, known) -> all.put(known.history().timeline(), known));
     }
 
     /** Reads a history file. A damaged file counts as missing; that is an error only if the restore needs this timeline. */
-    private Mono<Timelines.Known> history(Inventory.OfSystem system, TimelineId timeline) {
+    private Mono<StoredHistory> history(Restorable system, TimelineId timeline) {
         return histories.history(system, timeline).onErrorResume(TidemarkException.class, e -> {
             if (e.kind() != FailureKind.INTEGRITY) {
                 return Mono.error(e);

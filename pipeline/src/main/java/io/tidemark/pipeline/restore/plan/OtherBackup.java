@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -8,7 +9,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.Restorable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -37,12 +38,11 @@ public final class OtherBackup {
 
     /** Emits the error, with a new hint if there is such a backup. Never fails. */
     public Mono<Throwable> nameIn(TidemarkException damage, Flux<RestoreSource> sources) {
-        return sources.transform(inTurn(source -> Inventory.of(source).onErrorResume(e -> Mono.empty())))
-                .flatMapIterable(inventory -> inventory.systems().values())
+        return sources.transform(
+                        inTurn(source -> sequential(() -> Restorable.of(source)).onErrorResume(e -> Mono.empty())))
+                .flatMapIterable(systems -> systems)
                 .filter(system -> request.system() == null || system.system().equals(request.system()))
-                .flatMapIterable(system -> system.manifests().keySet().stream()
-                        .filter(label -> !system.expired().containsKey(label))
-                        .toList())
+                .flatMapIterable(system -> system.inventory().unexpired())
                 .distinct()
                 .filter(label -> !label.equals(request.backup()))
                 .sort(Comparator.<BackupLabel>naturalOrder().reversed())

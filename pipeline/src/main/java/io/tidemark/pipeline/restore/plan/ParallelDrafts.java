@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -56,8 +57,9 @@ public final class ParallelDrafts {
             return Mono.empty();
         }
         String sign = "repository \"" + other.source().name() + "\" has a transaction of " + TargetTime.setting(last);
-        return new TimelineStart(best.source(), best.system().system(), best.segmentSize())
-                .atTheLatest(newer.get())
+        return sequential(() -> new TimelineStart(best.source(), best.system().system(), best.segmentSize())
+                        .atTheLatest(newer.get())
+                        .orElse(null))
                 .filter(last::isAfter)
                 .map(begun -> new ParallelTimelines.Parallel(timeline, newer.get(), begun, sign));
     }

@@ -8,6 +8,8 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
@@ -17,10 +19,8 @@ import io.tidemark.pipeline.restore.directory.OldWalCheck;
 import io.tidemark.pipeline.restore.directory.ReplacedCluster;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.Places;
-import io.tidemark.pipeline.restore.history.Inventory;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import io.tidemark.pipeline.restore.history.TimelinePath;
-import io.tidemark.pipeline.restore.history.WalReach;
 import io.tidemark.pipeline.restore.log.RecoveryStop;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.server.ServerSetting;
@@ -91,7 +91,7 @@ public record RestorePlan(
      */
     public record Draft(
             RestoreSource source,
-            Inventory.OfSystem system,
+            Restorable system,
             TargetChoice.Choice choice,
             List<String> tree,
             WalReach wal,
@@ -159,9 +159,7 @@ public record RestorePlan(
             return choice.path().legs().stream()
                     .filter(leg -> leg.timeline().compareTo(at) >= 0
                             && leg.timeline().compareTo(missing.timeline()) < 0
-                            && system.runs(leg.timeline())
-                                    .runOf(missing.withTimeline(leg.timeline()))
-                                    .isPresent())
+                            && system.wal().contains(missing.withTimeline(leg.timeline())))
                     .reduce((older, newer) -> newer)
                     .flatMap(leg -> Optional.ofNullable(leg.end()));
         }

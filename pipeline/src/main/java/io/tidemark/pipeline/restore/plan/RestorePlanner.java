@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -7,9 +8,13 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.Restore;
@@ -24,10 +29,7 @@ import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import io.tidemark.pipeline.restore.history.TimelinePath;
 import io.tidemark.pipeline.restore.history.TimelineStart;
-import io.tidemark.pipeline.restore.history.Timelines;
-import io.tidemark.pipeline.restore.history.WalReach;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.StopSearch;
@@ -42,6 +44,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -94,7 +97,7 @@ public final class RestorePlanner {
         this.request = request;
         this.principals = principals;
         this.catalog = new CatalogReader(source);
-        this.histories = new HistoryChoice(catalog, request, source.name());
+        this.histories = new HistoryChoice(source, request);
         this.reader = new ClusterReader(source, request, catalog, histories);
     }
 
@@ -122,7 +125,7 @@ public final class RestorePlanner {
                 .run()
                 .map(found -> {
                     cluster.system().add(found, cluster.segmentSize());
-                    Map<TimelineId, Timelines.Known> all = new HashMap<>(cluster.histories());
+                    Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
                     all.putAll(found.timelines());
                     return cluster.withHistories(all);
                 });
@@ -156,10 +159,12 @@ public final class RestorePlanner {
         return Flux.fromIterable(cluster.histories().values())
                 .transform(inTurn(one -> {
                     Instant archived = one.begun();
-                    return archived != null && archived.isAfter(target.time()) ? start.exactly(one) : Mono.just(one);
+                    return archived != null && archived.isAfter(target.time())
+                            ? sequential(() -> start.exactly(one))
+                            : Mono.just(one);
                 }))
                 .collect(
-                        HashMap<TimelineId, Timelines.Known>::new,
+                        HashMap<TimelineId, StoredHistory>::new,
                         (all, one) -> all.put(one.history().timeline(), one))
                 .map(cluster::withHistories);
     }
@@ -199,8 +204,9 @@ public final class RestorePlanner {
                         List.of(),
                         cluster.system().expiredWal())
                 .until();
+        ParallelTimelines parallel = new ParallelTimelines(source, cluster.system(), timelines, cluster.backups());
         return Mono.justOrEmpty(choosing.presumed(chosen))
-                .flatMap(new ParallelTimelines(source, cluster.system(), timelines, cluster.backups())::requireNone)
+                .flatMap(path -> sequential(Executors.callable(() -> parallel.requireNone(path))))
                 .then(Mono.defer(
                         () -> new BranchChoice(source, aimed, cluster.system(), timelines, choice).along(reach, until)))
                 .map(branch -> branch.withHistories(histories.contents(choice.path())))
@@ -373,8 +379,7 @@ public final class RestorePlanner {
         }
         return catalog.completeUntil(asFound.objectOf(through)
                         .orElseGet(() -> branch.objectOf(cluster.system().system(), through)))
-                .map(Optional::of)
-                .defaultIfEmpty(Optional.empty());
+                .singleOptional();
     }
 
     private Mono<Optional<Instant>> lastArchived(

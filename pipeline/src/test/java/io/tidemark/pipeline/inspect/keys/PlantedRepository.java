@@ -19,7 +19,6 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -90,7 +89,7 @@ public final class PlantedRepository implements AutoCloseable {
 
     /** Returns the inventory of the repository. */
     public RootInfo info() {
-        return one(new RepositoryInventory().of(repository));
+        return RootInfo.of(repository);
     }
 
     /** Stores a capture that was made while only the principal keys at these places in the key ring could be fetched. */

@@ -52,12 +52,12 @@ final class MadeTimelines implements AutoCloseable {
     }
 
     RecoveryMap read() {
-        return one(RecoveryMapReader.whole(Clock.fixed(NOW, ZoneOffset.UTC)).of(archive.repository()));
+        return RecoveryMapReader.whole(Clock.fixed(NOW, ZoneOffset.UTC)).of(archive.repository());
     }
 
     RecoveryMap readNewest(long segments) {
-        return one(RecoveryMapReader.recent(Clock.fixed(NOW, ZoneOffset.UTC), segments)
-                .of(archive.repository()));
+        return RecoveryMapReader.recent(Clock.fixed(NOW, ZoneOffset.UTC), segments)
+                .of(archive.repository());
     }
 
     /**

@@ -16,8 +16,8 @@ import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
@@ -240,8 +240,7 @@ final class Estate {
 
     /** Returns what a restore of the backup would not find. */
     List<String> missing(BackupLabel label) {
-        SystemOf system =
-                one(new RepositoryInventory().of(repository)).systems().get(0);
+        Inventory system = RootInfo.of(repository).systems().get(0);
         return system.backups().stream()
                 .filter(backup -> backup.label().equals(label))
                 .findFirst()

@@ -9,10 +9,9 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.RepositoryInventory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
-import io.tidemark.pipeline.catalog.holdings.WholeBackups;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.maintenance.copy.Share;
@@ -47,7 +46,7 @@ final class RaceTest {
         estate.expire(Estate.keepLast(1, WEEK));
         grow(estate, random, last, 8);
         RetentionPolicy policy = Estate.keepLast(1 + random.nextInt(4), WEEK);
-        List<Header> whole = one(WholeBackups.of(estate.repository.objects(), Estate.SYSTEM));
+        List<Header> whole = new Inventory(estate.repository.objects(), Estate.SYSTEM).keptBackups();
         Header recovered = whole.get(random.nextInt(whole.size()));
         WalSegmentName end = estate.next();
 
@@ -87,7 +86,8 @@ final class RaceTest {
 
     /** Does what a real backup does first: it puts an intent that names the parent, and then checks that the parent is kept. */
     private static void backup(Estate estate) {
-        BackupLabel parent = one(WholeBackups.of(estate.repository.objects(), Estate.SYSTEM))
+        BackupLabel parent = new Inventory(estate.repository.objects(), Estate.SYSTEM)
+                .keptBackups()
                 .get(0)
                 .label();
         BackupLabel label = estate.label();
@@ -114,7 +114,7 @@ final class RaceTest {
     }
 
     private static void assertWhole(Repository repository, long seed) {
-        for (SystemOf system : one(new RepositoryInventory().of(repository)).systems()) {
+        for (Inventory system : RootInfo.of(repository).systems()) {
             assertThat(system.backups().stream().filter(Backup::isKept)).isNotEmpty();
             for (Backup backup : system.backups()) {
                 if (backup.isKept()) {

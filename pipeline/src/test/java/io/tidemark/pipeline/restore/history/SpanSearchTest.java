@@ -44,7 +44,7 @@ final class SpanSearchTest {
     }
 
     private Span span() {
-        return repository.source().span(null).block();
+        return repository.source().span(null).orElseThrow();
     }
 
     @Test
@@ -133,6 +133,6 @@ final class SpanSearchTest {
 
     @Test
     void emptyRepository_hasNoSpan() {
-        assertThat(repository.source().span(null).blockOptional()).isEmpty();
+        assertThat(repository.source().span(null)).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.restore.TestRepository;
 import io.tidemark.pipeline.restore.Wal;
@@ -64,16 +65,10 @@ final class TimelineStartTest {
         assertThat(exactly().begun()).isEqualTo(TestRepository.ARCHIVED);
     }
 
-    private Timelines.Known exactly() {
-        Timelines.Known known = new Timelines.Known(
+    private StoredHistory exactly() {
+        StoredHistory known = new StoredHistory(
                 TimelineHistory.parse(Wal.timeline(2), "1\t0/100100\tno recovery target specified\n"),
                 TestRepository.ARCHIVED);
-        Timelines.Known exact = new TimelineStart(repository.source(), SYSTEM, new WalSegmentSize(MIB))
-                .exactly(known)
-                .block();
-        if (exact == null) {
-            throw new AssertionError("nothing");
-        }
-        return exact;
+        return new TimelineStart(repository.source(), SYSTEM, new WalSegmentSize(MIB)).exactly(known);
     }
 }

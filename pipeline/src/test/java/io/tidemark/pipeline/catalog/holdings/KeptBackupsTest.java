@@ -37,7 +37,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
-final class WholeBackupsTest {
+final class KeptBackupsTest {
     private static final SystemIdentifier SYSTEM = SystemIdentifier.parse("7710995161739907408");
     private static final Instant NOW = Instant.parse("2026-11-27T02:00:00Z");
     private static final BackupLabel FIRST = new BackupLabel("20261127T020000Z-000001");
@@ -48,7 +48,7 @@ final class WholeBackupsTest {
     private final Repository repository = OpenedRepository.on(store);
 
     @Test
-    void of_severalBackups_ordersThemByTimelineAndPositionAndNotByClock() {
+    void keptBackups_severalBackups_ordersThemByTimelineAndPositionAndNotByClock() {
         backup(FIRST, 1, "0/2000028");
         backup(SECOND, 1, "0/5000028");
         backup(THIRD, 2, "0/3000028");
@@ -57,7 +57,7 @@ final class WholeBackupsTest {
     }
 
     @Test
-    void of_unfinishedAndDamagedBackups_leavesThemOut() {
+    void keptBackups_unfinishedAndDamagedBackups_leavesThemOut() {
         backup(FIRST, 1, "0/2000028");
         store.plant(ObjectNames.pack(SYSTEM, SECOND, 1).value(), new byte[30]);
         store.plant(ObjectNames.manifest(SYSTEM, THIRD).value(), new byte[200]);
@@ -66,7 +66,7 @@ final class WholeBackupsTest {
     }
 
     @Test
-    void of_aBackupWithATombstone_leavesItOutUntilItsRemovalIsUndone() {
+    void keptBackups_aBackupWithATombstone_leavesItOutUntilItsRemovalIsUndone() {
         backup(FIRST, 1, "0/2000028");
         backup(SECOND, 1, "0/5000028");
         mark(SECOND, 1);
@@ -85,7 +85,7 @@ final class WholeBackupsTest {
     }
 
     @Test
-    void of_aTombstoneThatDoesNotOpen_removesNothing() {
+    void keptBackups_aTombstoneThatDoesNotOpen_removesNothing() {
         backup(FIRST, 1, "0/2000028");
         store.plant(ObjectNames.tombstone(SYSTEM, FIRST, 1).value(), new byte[200]);
         assertThat(whole()).containsExactly(FIRST);
@@ -101,8 +101,7 @@ final class WholeBackupsTest {
         mark(FIRST, 1);
         put(ObjectNames.hold(SYSTEM, SECOND), "hold", new byte[] {'{', '}'});
 
-        List<RootInfo.Backup> backups =
-                one(new RepositoryInventory().of(repository)).systems().get(0).backups();
+        List<RootInfo.Backup> backups = RootInfo.of(repository).systems().get(0).backups();
 
         assertThat(backups).extracting(RootInfo.Backup::held).containsExactly(false, true);
         assertThat(backups).extracting(RootInfo.Backup::isKept).containsExactly(false, true);
@@ -110,9 +109,8 @@ final class WholeBackupsTest {
     }
 
     private List<BackupLabel> whole() {
-        return one(WholeBackups.of(repository.objects(), SYSTEM)).stream()
-                .map(ManifestLine.Header::label)
-                .toList();
+        return new Inventory(repository.objects(), SYSTEM)
+                .keptBackups().stream().map(ManifestLine.Header::label).toList();
     }
 
     private void mark(BackupLabel label, int round) {

@@ -14,7 +14,6 @@ import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.catalog.holdings.RootInfo.SystemOf;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.stage.Compress;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 
-class RepositoryInventoryTest {
+class InventoryTest {
     private static final SystemIdentifier SYSTEM = SystemIdentifier.parse("7710995161739907408");
     private static final SystemIdentifier OLD = SystemIdentifier.parse("6710995161739907408");
     private static final BackupLabel LABEL = new BackupLabel("20261122T150000Z-0a1b2c");
@@ -76,7 +75,7 @@ class RepositoryInventoryTest {
         store.plant(segment(1), new byte[10]);
         store.plant(segment(3), new byte[10]);
 
-        SystemOf system = info().systems().get(0);
+        Inventory system = info().systems().get(0);
 
         assertThat(system.segmentSize()).isNull();
         assertThat(system.timelines().get(0).missing()).isEqualTo(-1);
@@ -96,8 +95,8 @@ class RepositoryInventoryTest {
 
         RootInfo info = info();
 
-        assertThat(info.systems()).extracting(SystemOf::system).containsExactly(OLD, SYSTEM);
-        SystemOf system = info.systems().get(1);
+        assertThat(info.systems()).extracting(Inventory::system).containsExactly(OLD, SYSTEM);
+        Inventory system = info.systems().get(1);
         assertThat(system.rivals()).isEqualTo(1);
         assertThat(system.timelines()).extracting(Timeline::history).containsExactly(false, true);
         Timeline timeline = system.timelines().get(0);
@@ -114,7 +113,7 @@ class RepositoryInventoryTest {
         BackupLabel forged = new BackupLabel("20261123T150000Z-0a1b2c");
         store.plant(ObjectNames.manifest(SYSTEM, forged).value(), new byte[200]);
 
-        SystemOf system = info().systems().get(0);
+        Inventory system = info().systems().get(0);
 
         assertThat(system.backups())
                 .extracting(RootInfo.Backup::state)
@@ -125,7 +124,7 @@ class RepositoryInventoryTest {
     }
 
     private RootInfo info() {
-        return one(new RepositoryInventory().of(repository));
+        return RootInfo.of(repository);
     }
 
     private void seal(int number) {

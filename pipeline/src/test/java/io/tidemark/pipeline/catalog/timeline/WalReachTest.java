@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.restore.Wal;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import org.junit.jupiter.api.Test;
@@ -41,13 +42,13 @@ final class WalReachTest {
         }
 
         for (long number : new long[] {6, 7, 5, 11, 2}) {
-            runs.insert(Wal.segment(1, number), 10);
+            runs.add(Wal.segment(1, number), 10);
         }
 
         assertThat(runs.runOf(Wal.segment(1, 5)))
-                .contains(new SegmentRuns.Run(Wal.segment(1, 2), Wal.segment(1, 9), 8, 440));
+                .contains(new SegmentRuns.Run(Wal.segment(1, 2), Wal.segment(1, 9), 440));
         assertThat(runs.runOf(Wal.segment(1, 10))).isEmpty();
-        assertThat(runs.last()).contains(Wal.segment(1, 11));
+        assertThat(runs.extent(TimelineId.FIRST).map(LogSpan::last)).contains(Wal.segment(1, 11));
     }
 
     /** The names go from FE to 101 without a gap, but with segments of 16 MiB no name ends with more than FF. */
@@ -64,8 +65,8 @@ final class WalReachTest {
                 .containsExactly("000000010000000000000101", "000000010000000100000100");
 
         assertThat(runs.runOf(Wal.segment(1, 0xFE)))
-                .contains(new SegmentRuns.Run(Wal.segment(1, 0xFE), Wal.segment(1, 0xFF), 2, 200));
-        assertThat(runs.last()).contains(Wal.segment(1, 0xFF));
+                .contains(new SegmentRuns.Run(Wal.segment(1, 0xFE), Wal.segment(1, 0xFF), 200));
+        assertThat(runs.extent(TimelineId.FIRST).map(LogSpan::last)).contains(Wal.segment(1, 0xFF));
     }
 
     @Test

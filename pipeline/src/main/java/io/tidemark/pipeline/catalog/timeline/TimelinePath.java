@@ -1,10 +1,11 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.timeline;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,15 +36,10 @@ public record TimelinePath(List<Leg> legs) {
         legs = List.copyOf(legs);
     }
 
-    /** @throws IllegalArgumentException if a timeline in the history ends before it begins */
-    static TimelinePath of(TimelineHistory history) {
+    public static TimelinePath of(TimelineHistory history) {
         List<Leg> legs = new ArrayList<>();
         Lsn begin = Lsn.INVALID;
         for (TimelineHistory.Ancestor ancestor : history.ancestors()) {
-            if (ancestor.end().isBefore(begin)) {
-                throw new IllegalArgumentException("history of timeline " + history.timeline() + ": timeline "
-                        + ancestor.timeline() + " was left at " + ancestor.end() + ", before it began");
-            }
             legs.add(new Leg(ancestor.timeline(), begin, ancestor.end()));
             begin = ancestor.end();
         }
@@ -64,16 +60,17 @@ public record TimelinePath(List<Leg> legs) {
     }
 
     public TimelineId timeline() {
-        return last().timeline();
-    }
-
-    Leg last() {
-        return legs.get(legs.size() - 1);
+        return legs.get(legs.size() - 1).timeline();
     }
 
     /** Returns whether a position is on the path. The position of a switch belongs to both timelines. */
     public boolean contains(WalLocation location) {
         return leg(location.timeline()).filter(leg -> leg.holds(location.lsn())).isPresent();
+    }
+
+    /** Returns whether a backup ends on the path, so that recovery can begin with it. */
+    public boolean contains(Header backup) {
+        return contains(new WalLocation(backup.timeline(), backup.stop().lsn()));
     }
 
     public Optional<Leg> leg(TimelineId timeline) {
@@ -89,7 +86,7 @@ public record TimelinePath(List<Leg> legs) {
     }
 
     /** Returns the timeline that the WAL at a position belongs to. */
-    TimelineId timelineAt(Lsn lsn) {
+    public TimelineId timelineAt(Lsn lsn) {
         TimelineId found = legs.get(0).timeline();
         for (Leg leg : legs) {
             if (!lsn.isBefore(leg.begin())) {

@@ -1,0 +1,348 @@
+package io.tidemark.pipeline.catalog.holdings;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.TimelineMark;
+import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.sinks.StoredObject;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.IntSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * What a repository holds of one system: WAL in all its forms, timelines, backups, and the decisions about them.
+ *
+ * <p>Each part is read when it is first asked for, and never again, so a fresh look needs a new inventory. A method that reads waits as {@code
+ * control.Await} says, and fails with the store's errors. {@link RootInfo#of} and {@link #ofListing} say which parts they have read already; any thread
+ * may ask for those, even after the repository was closed. Otherwise an inventory is for one thread.
+ *
+ * <p>An object that cannot be read is part of the result, or the caller says what to do with it: a restore must refuse where a report only shows a
+ * problem. Memory grows with backups, timelines and gaps, and not with segments or packs.
+ */
+public final class Inventory {
+    /** The largest number of timelines or backups, which limits the memory. No cluster has so many. */
+    private static final int MOST_ENTRIES = 100_000;
+
+    private static final int HISTORIES_AT_ONCE = 4;
+
+    private final SealedObjects objects;
+    private final SystemIdentifier system;
+    private final String where;
+    private final Part<Optional<WalSegmentSize>> size = new Part<>(this::readSegmentSize);
+    private final Part<StoredWal> wal = new Part<>(this::listWal);
+    private final Part<ExpiredWal> expiredWal = new Part<>(this::readExpiredWal);
+    private final Part<TimelineMarks> marks = new Part<>(this::readMarks);
+    private final Part<List<Timeline>> timelines = new Part<>(this::countTimelines);
+    private final Part<StoredBackups> labels = new Part<>(this::listBackups);
+    private final Part<SortedMap<BackupLabel, Removal>> manifests =
+            new Part<>(() -> labels.get().readRemovals());
+    private final Part<List<Backup>> backups = new Part<>(() -> labels.get().readBackups());
+    private final Part<StoredRivals> rivals = new Part<>(this::listRivals);
+    private final Part<List<RivalWal>> rivalWal = new Part<>(this::readRivalWal);
+
+    /** A value that is read once. */
+    private static final class Part<T> {
+        private final Supplier<T> reading;
+        private @Nullable T value;
+
+        Part(Supplier<T> reading) {
+            this.reading = reading;
+        }
+
+        T get() {
+            if (value == null) {
+                value = reading.get();
+            }
+            return value;
+        }
+    }
+
+    public Inventory(SealedObjects objects, SystemIdentifier system) {
+        this(objects, system, "system " + system);
+    }
+
+    public Inventory(Repository repository, SystemIdentifier system) {
+        this(repository.objects(), system, repository.toString());
+    }
+
+    private Inventory(SealedObjects objects, SystemIdentifier system, String where) {
+        this.objects = objects;
+        this.system = system;
+        this.where = where;
+    }
+
+    /**
+     * Returns the systems in one listing of a whole repository, and then reads what was removed. That answers {@link #segments}, {@link #histories},
+     * {@link #manifests}, {@link #expiredWal} and {@link #marks}. No backup is opened.
+     *
+     * @param others is told the objects that an inventory only counts: conflicting WAL, and segments that are stored only under pg_tde's encryption
+     */
+    public static List<Inventory> ofListing(
+            Flux<StoredObject> listing, SealedObjects objects, BiConsumer<SystemIdentifier, CatalogName> others) {
+        SortedMap<SystemIdentifier, Inventory> systems = new TreeMap<>();
+        awaitDone(listing.doOnNext(object -> ObjectNames.parse(object.name())
+                .ifPresent(name -> Systems.system(object.name())
+                        .ifPresent(system -> systems.computeIfAbsent(system, any -> empty(objects, system))
+                                .add(name, object.sizeBytes(), others)))));
+        for (Inventory inventory : systems.values()) {
+            inventory.expiredWal();
+            inventory.marks();
+            inventory.manifests();
+        }
+        return List.copyOf(systems.values());
+    }
+
+    private static Inventory empty(SealedObjects objects, SystemIdentifier system) {
+        Inventory inventory = new Inventory(objects, system);
+        inventory.wal.value = new StoredWal();
+        inventory.labels.value = new StoredBackups(objects, system);
+        inventory.marks.value = TimelineMarks.NONE;
+        return inventory;
+    }
+
+    private void add(CatalogName name, long sizeBytes, BiConsumer<SystemIdentifier, CatalogName> others) {
+        wal.get().add(name, sizeBytes);
+        labels.get().add(name, sizeBytes);
+        if (name instanceof TimelineMark) {
+            // Only a system that has marks is asked for them.
+            marks.value = null;
+        } else if (name.original() instanceof CatalogName.Rival
+                || name.original() instanceof CatalogName.AsFound found
+                        && !normalSegments().contains(found.segment())) {
+            others.accept(system, name);
+        }
+    }
+
+    public SystemIdentifier system() {
+        return system;
+    }
+
+    /** Returns the size that the first segments state; null if there are none, or they cannot be read. */
+    public @Nullable WalSegmentSize segmentSize() {
+        return size.get().orElse(null);
+    }
+
+    private Optional<WalSegmentSize> readSegmentSize() {
+        return awaitOptional(objects.names(ObjectNames.walPrefix(system))
+                .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Segment)
+                // Try several segments, because the first may be foreign or damaged.
+                .take(3)
+                .transform(inTurn(
+                        name -> objects.facts(name)
+                                .map(facts -> facts.whole("segmentSize").orElse(0))
+                                .onErrorComplete(TidemarkException.class),
+                        1))
+                .filter(WalSegmentSize::isPossible)
+                .map(bytes -> new WalSegmentSize(bytes.intValue()))
+                .next());
+    }
+
+    /** Returns the segments that are stored in any form. A caller that wants to change them makes a copy. */
+    public SegmentRuns segments() {
+        return wal.get().all;
+    }
+
+    /** Does the same without the segments that are stored only under pg_tde's encryption. */
+    public SegmentRuns normalSegments() {
+        return wal.get().normal;
+    }
+
+    private StoredWal listWal() {
+        StoredWal listed = new StoredWal();
+        list(ObjectNames.walPrefix(system), listed::timelineCount, listed::add);
+        return listed;
+    }
+
+    private void list(String prefix, IntSupplier entries, ObjLongConsumer<CatalogName> add) {
+        awaitDone(objects.list(prefix)
+                .doOnNext(object -> ObjectNames.parse(object.name()).ifPresent(name -> {
+                    if (entries.getAsInt() > MOST_ENTRIES) {
+                        throw new IntegrityFailed(where + " has more than " + MOST_ENTRIES + " timelines or backups");
+                    }
+                    add.accept(name, object.sizeBytes());
+                })));
+    }
+
+    /** Returns the WAL that was removed on purpose. If a part of it is in the repository, somebody may have brought it back. */
+    public ExpiredWal expiredWal() {
+        return expiredWal.get();
+    }
+
+    private ExpiredWal readExpiredWal() {
+        return await(WalLedger.of(objects, system));
+    }
+
+    /** Returns what this repository says about abandoned timelines. */
+    public TimelineMarks marks() {
+        return marks.get();
+    }
+
+    private TimelineMarks readMarks() {
+        return await(TimelineMarks.of(objects, system));
+    }
+
+    /** Returns the numbers and the gaps of each timeline that has objects, ascending. */
+    public List<Timeline> timelines() {
+        return timelines.get();
+    }
+
+    private List<Timeline> countTimelines() {
+        WalSegmentSize known = segmentSize();
+        ExpiredWal expired = expiredWal();
+        return List.copyOf(wal.get().timelines(known, expired));
+    }
+
+    /** Returns the newest segment of all timelines; null if there is no WAL. */
+    public @Nullable WalSegmentName lastSegment() {
+        NavigableSet<TimelineId> all = segments().timelines();
+        return all.isEmpty()
+                ? null
+                : segments().extent(all.last()).orElseThrow().last();
+    }
+
+    /**
+     * Returns how many segments this repository is behind another one.
+     *
+     * @param newest the newest segment of the other repository
+     * @return -1 if this cannot be computed, because the segments are on different timelines or their size is not known
+     */
+    public long segmentsBehind(WalSegmentName newest) {
+        WalSegmentName last = lastSegment();
+        WalSegmentSize known = segmentSize();
+        return known == null
+                        || last == null
+                        || !last.timeline().equals(newest.timeline())
+                        || !last.fits(known)
+                        || !newest.fits(known)
+                ? -1
+                : Long.divideUnsigned(newest.start(known).distanceFrom(last.start(known)), known.bytes());
+    }
+
+    /** Returns the timelines that have a history file. */
+    public SortedSet<TimelineId> histories() {
+        return Collections.unmodifiableSortedSet(wal.get().histories);
+    }
+
+    /**
+     * Reads all history files, with each call.
+     *
+     * @param leftOut is asked in the order of the timelines whether a failure only leaves this file out. Otherwise the failure is thrown
+     */
+    public Map<TimelineId, StoredHistory> readHistories(BiPredicate<TimelineId, Throwable> leftOut) {
+        Map<TimelineId, StoredHistory> all = new TreeMap<>();
+        awaitEach(
+                Flux.fromIterable(histories())
+                        .flatMapSequential(
+                                timeline -> StoredHistory.read(objects, system, timeline)
+                                        .materialize()
+                                        .map(read -> Map.entry(timeline, read)),
+                                HISTORIES_AT_ONCE,
+                                1),
+                read -> {
+                    Throwable failure = read.getValue().getThrowable();
+                    if (failure == null) {
+                        all.put(read.getKey(), requireNonNull(read.getValue().get()));
+                    } else if (!leftOut.test(read.getKey(), failure)) {
+                        awaitDone(Mono.error(failure));
+                    }
+                });
+        return all;
+    }
+
+    private StoredBackups listBackups() {
+        StoredBackups listed = new StoredBackups(objects, system);
+        list(ObjectNames.backupPrefix(system), listed::count, listed::add);
+        return listed;
+    }
+
+    /** Returns the backups that have a manifest and were not removed. One that has a tombstone has expired, but is still complete. Opens no manifest. */
+    public SortedMap<BackupLabel, Removal> manifests() {
+        return manifests.get();
+    }
+
+    /** Returns those of {@link #manifests} that have not expired, ascending. */
+    public List<BackupLabel> unexpired() {
+        return manifests().entrySet().stream()
+                .filter(one -> one.getValue().tombstone() == null)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns every label that has objects, ascending, with the state of its backup. Reads the first line of each manifest. */
+    public List<Backup> backups() {
+        return backups.get();
+    }
+
+    /**
+     * Returns the backups whose manifests can be read and that are not being removed, so that an incremental backup may build on them. The newest is
+     * first, by timeline and WAL position, because clocks may be wrong.
+     */
+    public List<Header> keptBackups() {
+        return backups().stream()
+                .filter(Backup::isKept)
+                .map(backup -> requireNonNull(backup.header()))
+                .sorted(Comparator.comparing(Header::timeline)
+                        .thenComparing(header -> header.start().lsn())
+                        .thenComparing(Header::label)
+                        .reversed())
+                .toList();
+    }
+
+    /** Returns the number of files that came with other content than the stored ones. */
+    public long rivals() {
+        return rivals.get().files();
+    }
+
+    private StoredRivals listRivals() {
+        StoredRivals listed = new StoredRivals();
+        awaitDone(objects.names(ObjectNames.rivalPrefix(system)).doOnNext(listed::add));
+        return listed;
+    }
+
+    /** Returns the WAL segments among those files, by timeline. */
+    public List<RivalWal> rivalWal() {
+        return rivalWal.get();
+    }
+
+    private List<RivalWal> readRivalWal() {
+        return List.copyOf(rivals.get().read(objects, system, normalSegments()));
+    }
+}

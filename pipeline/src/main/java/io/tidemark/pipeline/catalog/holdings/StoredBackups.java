@@ -1,0 +1,111 @@
+package io.tidemark.pipeline.catalog.holdings;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.sinks.ObjectName;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** What the names below {@code backup/} say about one system. Keeps a few numbers for each label. */
+final class StoredBackups {
+    /** How many backups are described at the same time. */
+    private static final int BACKUPS_AT_ONCE = 8;
+
+    private final SealedObjects objects;
+    private final SystemIdentifier system;
+    private final SortedMap<BackupLabel, BackupObjects> listed = new TreeMap<>();
+
+    /** The objects that have one backup's label. */
+    private record BackupObjects(boolean hasManifest, long storedBytes, long packs) {
+        BackupObjects and(BackupObjects more) {
+            return new BackupObjects(
+                    hasManifest || more.hasManifest, storedBytes + more.storedBytes, packs + more.packs);
+        }
+    }
+
+    StoredBackups(SealedObjects objects, SystemIdentifier system) {
+        this.objects = objects;
+        this.system = system;
+    }
+
+    int count() {
+        return listed.size();
+    }
+
+    /** Ignores names that belong to no backup. */
+    void add(CatalogName name, long sizeBytes) {
+        if (name instanceof CatalogName.Intent intent) {
+            listed.merge(intent.label(), new BackupObjects(false, sizeBytes, 0), BackupObjects::and);
+        } else if (name instanceof CatalogName.Pack pack) {
+            listed.merge(pack.label(), new BackupObjects(false, sizeBytes, 1), BackupObjects::and);
+        } else if (name instanceof CatalogName.Manifest manifest) {
+            listed.merge(manifest.label(), new BackupObjects(true, sizeBytes, 0), BackupObjects::and);
+        }
+    }
+
+    SortedMap<BackupLabel, Removal> readRemovals() {
+
+        RemovalMarks removals = await(RemovalMarks.of(objects, system));
+        SortedMap<BackupLabel, Removal> all = new TreeMap<>();
+        listed.forEach((label, stored) -> {
+            if (stored.hasManifest()) {
+                all.put(label, await(removals.of(label)));
+            }
+        });
+        all.values().removeIf(removal -> removal.phase() == RemovalMarks.Phase.REMOVED);
+        return Collections.unmodifiableSortedMap(all);
+    }
+
+    List<Backup> readBackups() {
+
+        RemovalMarks removals = await(RemovalMarks.of(objects, system));
+        return List.copyOf(awaitList(Flux.fromIterable(listed.entrySet())
+                .flatMapSequential(one -> backup(one.getKey(), one.getValue(), removals), BACKUPS_AT_ONCE, 1)));
+    }
+
+    private Mono<Backup> backup(BackupLabel label, BackupObjects stored, RemovalMarks removals) {
+        ObjectName manifest = ObjectNames.manifest(system, label);
+        Backup unfinished = new Backup(
+                label,
+                null,
+                State.UNFINISHED,
+                null,
+                stored.storedBytes(),
+                stored.packs(),
+                null,
+                removals.isHeld(label));
+        return removals.of(label)
+                .flatMap(removal -> {
+                    if (removal.phase() == RemovalMarks.Phase.REMOVED) {
+                        return Mono.just(unfinished.with(State.REMOVED, null, null, removal.tombstone()));
+                    }
+                    return !stored.hasManifest()
+                            ? Mono.just(unfinished)
+                            : ManifestReader.lines(objects.file(manifest), manifest.value())
+                                    .next()
+                                    .map(line -> line instanceof Header header
+                                            ? unfinished.with(State.COMPLETE, header, null, removal.tombstone())
+                                            : unfinished.with(State.ABANDONED, null, null, null));
+                })
+                .onErrorResume(
+                        Unreadable::isAboutOneObject,
+                        why -> Mono.just(unfinished.with(State.UNREADABLE, null, why.getMessage(), null)));
+    }
+}

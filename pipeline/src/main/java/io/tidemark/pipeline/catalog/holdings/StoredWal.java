@@ -1,0 +1,130 @@
+package io.tidemark.pipeline.catalog.holdings;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What the names below {@code wal/} say about one system: its segments in all forms, and its history files. Names must come in their order. */
+final class StoredWal {
+    private static final int MOST_GAPS = 20;
+
+    /** Segments that can be read without a key of pg_tde. */
+    final SegmentRuns normal = new SegmentRuns();
+
+    /** The same, and those that are still encrypted by pg_tde. The name of such a segment does not tell whether it is partial. */
+    final SegmentRuns all = new SegmentRuns();
+
+    final SortedSet<TimelineId> histories = new TreeSet<>();
+    private final SortedMap<TimelineId, Counts> counts = new TreeMap<>();
+    private @Nullable WalSegmentName lastPartial;
+
+    private static final class Counts {
+        private long storedBytes;
+        private long partials;
+        private long asFound;
+        private long again;
+    }
+
+    /** Ignores names that are not WAL. */
+    void add(CatalogName name, long sizeBytes) {
+        CatalogName file = name.original();
+        WalSegmentName segment = name.walSegment();
+        TimelineId timeline = file instanceof CatalogName.History history
+                ? history.timeline()
+                : segment == null ? null : segment.timeline();
+        if (timeline == null) {
+            return;
+        }
+        Counts count = counts.computeIfAbsent(timeline, any -> new Counts());
+        count.storedBytes += sizeBytes;
+        count.again += name instanceof CatalogName.Again ? 1 : 0;
+        if (segment == null) {
+            histories.add(timeline);
+        } else if (file instanceof CatalogName.Segment) {
+            normal.add(segment, sizeBytes);
+            all.add(segment, sizeBytes);
+        } else if (file instanceof CatalogName.AsFound) {
+            // The decrypted form of the segment, if there is one, came before it and has been counted.
+            count.asFound += all.contains(segment) || segment.equals(lastPartial) ? 0 : 1;
+            all.add(segment, sizeBytes);
+        } else if (name instanceof CatalogName.Partial) {
+            count.partials++;
+            lastPartial = segment;
+        }
+    }
+
+    int timelineCount() {
+        return counts.size();
+    }
+
+    /** @param expired segments that were removed on purpose, which do not count as missing */
+    List<Timeline> timelines(@Nullable WalSegmentSize size, ExpiredWal expired) {
+        List<Timeline> timelines = new ArrayList<>();
+        counts.forEach((timeline, count) -> {
+            List<LogSpan> removed = expired.ranges().stream()
+                    .filter(range ->
+                            range.isRemoved() && range.first().timeline().equals(timeline))
+                    .map(range -> new LogSpan(range.first(), range.last()))
+                    .toList();
+            List<Gap> gaps = size == null
+                    ? List.of()
+                    : all.gaps(timeline, size).stream()
+                            .flatMap(gap -> lost(gap, removed, size).stream())
+                            .toList();
+            Optional<LogSpan> extent = all.extent(timeline);
+            timelines.add(new Timeline(
+                    timeline,
+                    histories.contains(timeline),
+                    extent.map(LogSpan::first).orElse(null),
+                    extent.map(LogSpan::last).orElse(null),
+                    extent.map(all::count).orElse(0L),
+                    count.storedBytes,
+                    size == null ? -1 : gaps.stream().mapToLong(Gap::segments).sum(),
+                    gaps.stream().limit(MOST_GAPS).toList(),
+                    // Somebody may have brought back a part of what was removed.
+                    size == null
+                            ? 0
+                            : removed.stream()
+                                    .mapToLong(span -> span.count(size) - all.count(span))
+                                    .sum(),
+                    count.partials,
+                    count.asFound,
+                    count.again));
+        });
+        return timelines;
+    }
+
+    /** Returns the parts of a gap that were not removed on purpose. */
+    private static List<Gap> lost(LogSpan gap, List<LogSpan> removed, WalSegmentSize size) {
+        List<LogSpan> lost = new ArrayList<>();
+        WalSegmentName from = gap.first();
+        for (LogSpan span : removed) {
+            if (span.last().compareTo(from) >= 0 && span.first().compareTo(gap.last()) <= 0) {
+                if (from.compareTo(span.first()) < 0) {
+                    lost.add(new LogSpan(from, span.first().previous(size)));
+                }
+                from = span.last().next(size);
+            }
+        }
+        if (from.compareTo(gap.last()) <= 0) {
+            lost.add(new LogSpan(from, gap.last()));
+        }
+        return lost.stream()
+                .map(span -> new Gap(span.first(), span.last(), span.count(size)))
+                .toList();
+    }
+}

@@ -1,0 +1,95 @@
+package io.tidemark.pipeline.catalog.timeline;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.log.LogSpan;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far WAL goes without a gap, from one position along a path of timelines.
+ *
+ * @param first the segment in which replay begins
+ * @param through the last segment before the first gap; null if {@code first} itself is missing
+ * @param segments the number of segments from {@code first} to {@code through}
+ * @param storedBytes about how many bytes these segments take in the repository
+ * @param gaps the missing segments after {@code through}; empty if no later segment is there
+ */
+public record WalReach(
+        WalSegmentName first, @Nullable WalSegmentName through, long segments, long storedBytes, List<Gap> gaps) {
+    /** More gaps are not named, because nobody would read them all. */
+    private static final int MAX_GAPS = 20;
+
+    /** Missing segments in a row. */
+    public record Gap(WalSegmentName first, WalSegmentName last) {
+        @Override
+        public String toString() {
+            return first.equals(last) ? first.toString() : first + " to " + last;
+        }
+    }
+
+    public WalReach {
+        gaps = List.copyOf(gaps);
+    }
+
+    /** Returns the end of the last segment before the first gap, or the beginning of {@code first} if that one is missing. */
+    public Lsn end(WalSegmentSize size) {
+        return through == null ? first.start(size) : through.end(size);
+    }
+
+    /** Follows the path from run to run. */
+    static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
+        WalReach reach = unbroken(path, path.segmentAt(from, size), size, wal);
+        List<Gap> gaps = new ArrayList<>();
+        WalReach before = reach;
+        while (gaps.size() < MAX_GAPS) {
+            WalSegmentName missing = path.segmentAt(before.end(size), size);
+            Optional<WalSegmentName> next = next(path, missing, size, wal);
+            if (next.isEmpty()) {
+                break;
+            }
+            gaps.add(new Gap(missing, path.segmentAt(next.get().start(size).plus(-1), size)));
+            before = unbroken(path, next.get(), size, wal);
+        }
+        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps);
+    }
+
+    /** Returns the WAL from a segment to the first gap, and does not look for later gaps. */
+    static WalReach unbroken(TimelinePath path, WalSegmentName first, WalSegmentSize size, SegmentRuns wal) {
+        WalSegmentName through = null;
+        long segments = 0;
+        long bytes = 0;
+        for (WalSegmentName at = first; wal.contains(at); at = path.segmentAt(through.end(size), size)) {
+            SegmentRuns.Run run = wal.runOf(at).orElseThrow();
+            // The run may go on after the path has changed to the next timeline. From the segment of this switch on,
+            // the newer timeline's file is read.
+            Lsn left = path.leg(at.timeline()).map(TimelinePath.Leg::end).orElse(null);
+            through = left == null
+                    ? run.last()
+                    : Collections.min(List.of(
+                            run.last(),
+                            WalSegmentName.of(at.timeline(), left, size).previous(size)));
+            SegmentRuns.Run read = run.part(at, through);
+            segments += read.count();
+            bytes += read.storedBytes();
+        }
+        return new WalReach(first, through, segments, bytes, List.of());
+    }
+
+    /** Returns the first segment after a missing one that is there and on the path. */
+    private static Optional<WalSegmentName> next(
+            TimelinePath path, WalSegmentName missing, WalSegmentSize size, SegmentRuns wal) {
+        return path.legs().stream()
+                .dropWhile(leg -> !leg.timeline().equals(missing.timeline()))
+                .map(leg -> leg.timeline().equals(missing.timeline())
+                        ? missing
+                        : WalSegmentName.of(leg.timeline(), leg.begin(), size))
+                .flatMap(from -> wal.from(from).map(LogSpan::first).stream())
+                .filter(found -> path.segmentAt(found.start(size), size).equals(found))
+                .findFirst();
+    }
+}
