@@ -31,6 +31,7 @@ public final class TestCommands {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
+    private final Clock clock;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Console console = new Console(
@@ -41,6 +42,11 @@ public final class TestCommands {
             Verbosity.NORMAL);
 
     public TestCommands(Path directory) {
+        this(directory, Clock.systemUTC());
+    }
+
+    public TestCommands(Path directory, Clock clock) {
+        this.clock = clock;
         this.directory = directory;
     }
 
@@ -69,8 +75,7 @@ public final class TestCommands {
 
     /** Runs a command that is already parsed. */
     public ExitCode run(Invocation invocation) {
-        CommandContext context =
-                context(new Engine(Clock.systemUTC(), Map.of()), invocation.options(), EventLog.silent());
+        CommandContext context = context(new Engine(clock, Map.of()), invocation.options(), EventLog.silent());
         try {
             return Await.sequential(() -> invocation.verb().run(context)).block(PATIENCE);
         } finally {

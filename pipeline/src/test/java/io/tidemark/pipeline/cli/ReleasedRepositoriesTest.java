@@ -1,0 +1,165 @@
+package io.tidemark.pipeline.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Keeps the promises to scripts: on repositories that released versions have written, each command still gives the recorded exit code, and
+ * JSON with the recorded fields and values. See {@code src/test/resources/released/README.md}.
+ */
+final class ReleasedRepositoriesTest {
+    private static final Path RELEASED = Path.of("src/test/resources/released");
+    private static final Instant WRITTEN = Instant.parse("2026-12-26T08:00:00Z");
+    private static final Instant NOW = Instant.parse("2026-12-26T12:00:00Z");
+
+    /** These fields depend on the machine or on its clock, so only their types are compared. */
+    private static final Set<String> VOLATILE = Set.of("seconds", "requests");
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"d375eec", "1568e9f", "63d54a3"})
+    void commands_onARepositoryOfAReleasedVersion_answerAsRecorded(String release) throws IOException {
+        install(RELEASED.resolve(release));
+        TestCommands commands = new TestCommands(directory, Clock.fixed(NOW, ZoneOffset.UTC));
+        List<String> differences = new ArrayList<>();
+        List<String> answers = new ArrayList<>();
+
+        for (String line : Files.readAllLines(RELEASED.resolve(release + ".jsonl"))) {
+            JsonObject recorded = JsonParser.parseString(line).getAsJsonObject();
+            JsonObject answer = answer(commands, recorded);
+            answers.add(answer.toString());
+            compare(recorded.get("command").toString(), recorded, answer, differences);
+        }
+
+        Files.write(Files.createDirectories(Path.of("target/released")).resolve(release + ".jsonl"), answers);
+        assertThat(answers).hasSizeGreaterThan(20);
+        assertThat(differences).isEmpty();
+    }
+
+    private void install(Path repository) throws IOException {
+        for (Path file : files(repository)) {
+            Path copy = directory.resolve("main").resolve(repository.relativize(file));
+            Files.createDirectories(copy.getParent());
+            Files.setLastModifiedTime(Files.copy(file, copy), FileTime.from(WRITTEN));
+        }
+        Files.createDirectory(directory.resolve("second"));
+        Files.setPosixFilePermissions(
+                Files.copy(RELEASED.resolve("box.key"), directory.resolve("box.key")),
+                PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(directory.resolve("tidemark.yaml"), """
+                cluster:
+                  shop: { node: db2 }
+                repository:
+                  main: { directory: %1$s/main }
+                keys:
+                  memory: %1$s/memory
+                  provider:
+                    box: { file: %1$s/box.key }
+                  recipients:
+                    - { provider: box }
+                """.formatted(directory));
+    }
+
+    /** Runs the command of a recorded line, after removing the object that the line names. */
+    private JsonObject answer(TestCommands commands, JsonObject recorded) throws IOException {
+        JsonObject answer = new JsonObject();
+        if (recorded.has("remove")) {
+            Files.delete(
+                    directory.resolve("main").resolve(recorded.get("remove").getAsString()));
+            answer.add("remove", recorded.get("remove"));
+        }
+        answer.add("command", recorded.get("command"));
+        List<String> words = new ArrayList<>(List.of("--config", "tidemark.yaml"));
+        recorded.getAsJsonArray("command")
+                .forEach(word -> words.add(word.getAsString().replace("$DIR", directory.toString())));
+        TestCommands.Ended ended = commands.run(words.toArray(String[]::new));
+        answer.addProperty("exit", ended.code().number());
+        JsonArray lines = new JsonArray();
+        ended.out()
+                .lines()
+                .filter(line -> line.startsWith("{"))
+
+                // The plan names pg_ctl with its path if the machine has the server's version.
+                .map(line -> line.replaceAll("/[\\w./-]+/pg_ctl", "pg_ctl"))
+                .forEach(line -> lines.add(JsonParser.parseString(line.replace(directory.toString(), "$DIR"))));
+        answer.add("json", lines);
+        if (words.contains(directory.resolve("restored").toString()) && !words.contains("--dry-run")) {
+            answer.addProperty("relations", digest(directory.resolve("restored/base")));
+        }
+        return answer;
+    }
+
+    private static String digest(Path tree) throws IOException {
+        CRC32C sum = new CRC32C();
+        List<Path> files = files(tree);
+        for (Path file : files) {
+            sum.update(tree.relativize(file).toString().getBytes(StandardCharsets.UTF_8));
+            sum.update(Files.readAllBytes(file));
+        }
+        return files.size() + "/" + Long.toHexString(sum.getValue());
+    }
+
+    private static List<Path> files(Path tree) throws IOException {
+        try (Stream<Path> all = Files.walk(tree)) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    /** New fields are allowed, and so are other words in a text for people. */
+    private static void compare(
+            String where, JsonElement recorded, @Nullable JsonElement now, List<String> differences) {
+        if (recorded instanceof JsonObject fields && now instanceof JsonObject present) {
+            fields.asMap().forEach((name, value) -> {
+                JsonElement found = present.get(name);
+                if (!VOLATILE.contains(name) || found == null || !kind(value).equals(kind(found))) {
+                    compare(where + "." + name, value, found, differences);
+                }
+            });
+        } else if (recorded instanceof JsonArray items
+                && now instanceof JsonArray present
+                && items.size() == present.size()) {
+            for (int i = 0; i < items.size(); i++) {
+                compare(where + "[" + i + "]", items.get(i), present.get(i), differences);
+            }
+        } else if (!recorded.equals(now)
+                && !(isSentence(recorded) && now != null && kind(now).equals("text"))) {
+            differences.add(where + ": recorded " + recorded + ", now " + (now == null ? "missing" : now));
+        }
+    }
+
+    private static boolean isSentence(JsonElement value) {
+        return kind(value).equals("text") && value.getAsString().matches("(?s).*[a-z]+ [a-z]+ [a-z]+.*");
+    }
+
+    private static String kind(JsonElement value) {
+        if (value instanceof JsonPrimitive plain) {
+            return plain.isString() ? "text" : plain.isNumber() ? "number" : "boolean";
+        }
+        return value.getClass().getSimpleName();
+    }
+}
