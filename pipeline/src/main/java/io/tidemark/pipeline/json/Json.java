@@ -20,6 +20,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Writes results as JSON. A record becomes an object with one field for each component, in their order, so <b>the names of its components
  * are a promise to scripts</b>. Gson's {@code @SerializedName} gives a field another name.
  *
- * <p>Null is written as null. Times are written in UTC. The types of {@link #AS_TEXT} are written as their {@code toString()}. So are enums
+ * <p>Null is written as null. Times are written in UTC, a failure as its message, and a span of pages as its first page and their number. The types of {@link #AS_TEXT} are written as their {@code toString()}. So are enums
  * that have their own; for the others, {@code NOT_FOUND} becomes {@code not-found}.
  */
 public final class Json {
@@ -82,6 +83,13 @@ public final class Json {
             Class<?> type = token.getRawType();
             if (type == Instant.class) {
                 return new Writing<>(time -> new JsonPrimitive(UtcTime.format((Instant) time)));
+            }
+            if (type == PageSpan.class) {
+                return new Writing<>(
+                        span -> gson.toJsonTree(List.of(((PageSpan) span).firstPage(), ((PageSpan) span).count())));
+            }
+            if (Throwable.class.isAssignableFrom(type)) {
+                return new Writing<>(failure -> gson.toJsonTree(((Throwable) failure).getMessage()));
             }
             if (Enum.class.isAssignableFrom(type)) {
                 return new Writing<>(constant -> new JsonPrimitive(word((Enum<?>) constant)));

@@ -8,12 +8,12 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
+import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "activate",
@@ -36,26 +36,15 @@ final class KmipActivateCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Choice choice = key.choice("kmip activate");
         KmipService service = server.service(context);
-        KeyLookup lookup = new KeyLookup(service);
-        KmipChangeText text = new KmipChangeText(
-                service,
+        Entry entry = await(new KeyLookup(service).one(choice));
+        KmipChange change = new KmipChange(
+                service.provider(),
                 "activated",
+                entry,
                 List.of("the server can then encrypt and decrypt with it; pg_tde goes on as before"));
-        return lookup.one(choice).flatMap(entry -> {
-            if (dryRun) {
-                text.plan(context.console(), json, entry);
-                return Mono.just(ExitCode.DONE);
-            }
-            return new KeyLifecycle(service, lookup).activate(entry).map(changed -> {
-                text.outcome(context.console(), json, changed);
-                return ExitCode.DONE;
-            });
-        });
+        (dryRun ? change : change.done(new KeyLifecycle(service).activate(entry))).print(context.console(), json);
+        return ExitCode.DONE;
     }
 }

@@ -1,19 +1,15 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyCreation;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "create",
@@ -37,10 +33,6 @@ final class KmipCreateCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         if (!algorithm.toLowerCase(Locale.ROOT).equals("aes")) {
             throw new UsageError("--algorithm: expected aes");
         }
@@ -48,8 +40,7 @@ final class KmipCreateCommand implements Verb {
             throw new UsageError("--length: expected 128 or 256, the lengths that pg_tde and Tidemark use");
         }
         KmipService service = made.server.service(context);
-        return new KeyCreation(service, new KeyLookup(service), context.files())
-                .create(made.name(), length, made.then(), made.mode())
-                .map(key -> made.tell(context, service, key));
+        return made.tell(
+                context, service, new KeyCreation(service, made.then(), made.mode()).create(made.name(), length));
     }
 }

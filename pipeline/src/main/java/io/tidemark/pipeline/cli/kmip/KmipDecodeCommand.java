@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -22,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 /** Prints a message without a server and without a configuration. */
 @Command(
@@ -59,19 +56,8 @@ final class KmipDecodeCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromCallable(() -> DecodedMessage.of(input(context.workingDirectory())))
-                .subscribeOn(context.files())
-                .map(decoded -> {
-                    print(context.console().out(), decoded);
-                    return ExitCode.DONE;
-                });
-    }
-
-    private void print(PrintStream out, DecodedMessage decoded) {
+        DecodedMessage decoded = DecodedMessage.of(input(context.workingDirectory()));
+        PrintStream out = context.console().out();
         if (json) {
             out.println(
                     reencode
@@ -82,6 +68,7 @@ final class KmipDecodeCommand implements Verb {
         } else {
             out.print(decoded.tree());
         }
+        return ExitCode.DONE;
     }
 
     /** An existing file is used first, even if its name could be hexadecimal digits. */

@@ -1,20 +1,12 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyLifecycle;
-import io.tidemark.pipeline.keys.kmip.KeyLookup;
-import io.tidemark.pipeline.keys.kmip.KeyLookup.Choice;
-import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
-import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "destroy",
@@ -32,39 +24,10 @@ final class KmipDestroyCommand implements Verb {
             "servers do not destroy an active key: revoke it first");
 
     @Mixin
-    KmipServerOption server = new KmipServerOption();
-
-    @Mixin
-    KmipKeyOption key = new KmipKeyOption();
-
-    @Mixin
-    KmipPlanOption plan = new KmipPlanOption();
-
-    @Option(names = "--json", description = "Report as one JSON object.")
-    boolean json;
+    KmipEnding ending = new KmipEnding();
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        plan.require("kmip destroy");
-        Choice choice = key.choice("kmip destroy");
-        KmipService service = server.service(context);
-        KeyLookup lookup = new KeyLookup(service);
-        KmipChangeText text = new KmipChangeText(service, "destroyed", CONSEQUENCES);
-        KeyLifecycle change = new KeyLifecycle(service, lookup);
-        Mono<Entry> chosen = lookup.one(choice).flatMap(entry -> plan.spared(change, context, entry, "kmip destroy"));
-        return chosen.flatMap(entry -> {
-            if (!plan.yes) {
-                text.plan(context.console(), json, entry);
-                return Mono.fromCallable(() -> plan.asked("kmip destroy"));
-            }
-            return change.destroy(entry).map(changed -> {
-                text.outcome(context.console(), json, changed);
-                return ExitCode.DONE;
-            });
-        });
+        return ending.run(context, "kmip destroy", "destroyed", CONSEQUENCES, KeyLifecycle::destroy);
     }
 }

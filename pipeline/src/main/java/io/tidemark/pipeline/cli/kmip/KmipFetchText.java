@@ -1,24 +1,22 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.KeyFetch;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.Shown;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.kmip.Peril;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** Options and output of {@code kmip get} and {@code kmip export}, which differ only in the KMIP operation. */
 final class KmipFetchText {
@@ -40,20 +38,41 @@ final class KmipFetchText {
     @Option(names = "--json", description = "Report as one JSON object; never with the key's bytes.")
     boolean json;
 
-    Mono<ExitCode> run(CommandContext context, String command, How how) {
+    private record Report(
+            String provider,
+            KmipKey key,
+            int bytes,
+            @Nullable String checkValue,
+            List<String> perils,
+            @Nullable Path revealed) {}
+
+    ExitCode run(CommandContext context, String command, How how) {
         KeyLookup.Choice choice = key.choice(command);
         Path file = file(context.workingDirectory());
         KmipService service = server.service(context);
-        return new KeyFetch(service, new KeyLookup(service), context.clock(), context.files())
-                .fetch(choice, how, file)
-                .map(shown -> {
-                    if (json) {
-                        context.console().out().println(json(service, shown));
-                    } else {
-                        print(context.console().out(), shown);
-                    }
-                    return ExitCode.DONE;
-                });
+        Shown shown = new KeyFetch(service, context.clock()).fetch(choice, how, file);
+        List<Peril> perils = shown.perils().stream().sorted().toList();
+        Report report = new Report(
+                service.provider(),
+                KmipKey.of(shown.entry()),
+                shown.bytes(),
+                Objects.toString(shown.checkValue(), null),
+                perils.stream().map(KmipWords::option).toList(),
+                file);
+        PrintStream out = context.console().out();
+        if (json) {
+            out.println(Json.of(report));
+            return ExitCode.DONE;
+        }
+        report.key().print(out);
+        KmipKey.line(out, "length", shown.bytes() + " bytes");
+        KmipKey.line(
+                out, "check value", Objects.toString(shown.checkValue(), "none: it is no AES key of 16 or 32 bytes"));
+        perils.forEach(peril -> KmipKey.line(out, "mind", peril.words()));
+        if (file != null) {
+            KmipKey.line(out, "revealed", "in " + file + ", which its owner alone can read");
+        }
+        return ExitCode.DONE;
     }
 
     private @Nullable Path file(Path directory) {
@@ -65,37 +84,5 @@ final class KmipFetchText {
             throw new UsageError("--reveal: expected the name of a new file: a key is not written to standard output");
         }
         return directory.resolve(given).normalize();
-    }
-
-    private static void print(PrintStream out, Shown shown) {
-        KmipKeyText.print(out, shown.entry());
-        KmipKeyText.line(out, "length", shown.bytes() + " bytes");
-        CheckValue check = shown.checkValue();
-        KmipKeyText.line(
-                out, "check value", check == null ? "none: it is no AES key of 16 or 32 bytes" : check.toString());
-        Stream.of(Peril.values())
-                .filter(shown.perils()::contains)
-                .forEach(peril -> KmipKeyText.line(out, "mind", peril.words()));
-        if (shown.revealed() != null) {
-            KmipKeyText.line(out, "revealed", "in " + shown.revealed() + ", which its owner alone can read");
-        }
-    }
-
-    private static JsonObject json(KmipService service, Shown shown) {
-        JsonObject json = new JsonObject();
-        json.addProperty("provider", service.provider());
-        json.add("key", KmipKeyText.json(shown.entry()));
-        json.addProperty("bytes", shown.bytes());
-        CheckValue check = shown.checkValue();
-        json.addProperty("checkValue", check == null ? null : check.toString());
-        JsonArray perils = new JsonArray();
-        Stream.of(Peril.values())
-                .filter(shown.perils()::contains)
-                .map(KmipWords::option)
-                .forEach(perils::add);
-        json.add("perils", perils);
-        Path revealed = shown.revealed();
-        json.addProperty("revealed", revealed == null ? null : revealed.toString());
-        return json;
     }
 }

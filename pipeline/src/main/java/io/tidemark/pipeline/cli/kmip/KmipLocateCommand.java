@@ -2,27 +2,24 @@ package io.tidemark.pipeline.cli.kmip;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Criteria;
-import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Hits;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.io.PrintStream;
-import java.util.function.Function;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "locate",
@@ -66,10 +63,6 @@ final class KmipLocateCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         if (most < 1 || most > MOST) {
             throw new UsageError("--max: expected 1 to " + MOST);
         }
@@ -79,73 +72,38 @@ final class KmipLocateCommand implements Verb {
                 type == null ? null : KmipWords.parse("--type", ObjectType.values(), type),
                 most);
         KmipService service = server.service(context);
-        return new KeyLookup(service).locate(criteria).map(hits -> {
-            if (json) {
-                context.console().out().println(json(service, hits));
-            } else {
-                print(context.console().out(), hits);
-            }
-            return name != null && hits.entries().isEmpty() ? ExitCode.KEYS : ExitCode.DONE;
-        });
+        Hits hits = await(new KeyLookup(service).locate(criteria));
+        Report report = new Report(
+                service.provider(),
+                hits.entries().stream().map(KmipKey::of).toList(),
+                hits.completeness() == Hits.Completeness.PERHAPS_MORE,
+                hits.ours());
+        if (json) {
+            context.console().out().println(Json.of(report));
+        } else {
+            print(context.console().out(), report);
+        }
+        return name != null && hits.entries().isEmpty() ? ExitCode.KEYS : ExitCode.DONE;
     }
 
-    private static void print(PrintStream out, Hits hits) {
-        if (hits.entries().isEmpty()) {
-            out.println("no key was found that belongs to " + hits.ours());
+    private record Report(String provider, List<KmipKey> keys, boolean perhapsMore, String askedAs) {}
+
+    private static void print(PrintStream out, Report report) {
+        if (report.keys().isEmpty()) {
+            out.println("no key was found that belongs to " + report.askedAs());
             out.println("servers do not show keys of another owner: was the key made with this certificate?");
             return;
         }
-        int ids = width(hits, "IDENTIFIER", entry -> entry.id().toString());
-        int states = width(hits, "STATE", entry -> KmipWords.of(entry.state()));
-        int keys = width(hits, "KEY", KmipLocateCommand::kind);
-        row(out, ids, "IDENTIFIER", states, "STATE", keys, "KEY", "NAME");
-        for (Entry entry : hits.entries()) {
-            row(
-                    out,
-                    ids,
-                    entry.id().toString(),
-                    states,
-                    KmipWords.of(entry.state()),
-                    keys,
-                    kind(entry),
-                    KmipKeyText.names(entry));
+        TextTable table = new TextTable("IDENTIFIER", "STATE", "KEY", "NAME");
+        for (KmipKey key : report.keys()) {
+            String kind = key.type() == null || key.type() == ObjectType.SYMMETRIC_KEY
+                    ? key.cipher()
+                    : KmipWords.of(key.type());
+            table.row(key.shownId(), KmipWords.of(key.state()), kind, key.allNames());
         }
-        if (hits.completeness() == Hits.Completeness.PERHAPS_MORE) {
-            out.println(hits.entries().size() + ", as many as were asked for: there may be more (--max)");
+        table.print(out);
+        if (report.perhapsMore()) {
+            out.println(report.keys().size() + ", as many as were asked for: there may be more (--max)");
         }
-    }
-
-    /** Returns the algorithm of a key, or the type of another object. */
-    private static String kind(Entry entry) {
-        return entry.type() == null || entry.type() == ObjectType.SYMMETRIC_KEY
-                ? KmipKeyText.algorithm(entry)
-                : KmipWords.of(entry.type());
-    }
-
-    private static int width(Hits hits, String title, Function<Entry, String> column) {
-        return hits.entries().stream()
-                .mapToInt(entry -> Printable.of(column.apply(entry)).length())
-                .reduce(title.length(), Math::max);
-    }
-
-    private static void row(
-            PrintStream out, int ids, String id, int states, String state, int keys, String key, String name) {
-        out.println(padded(id, ids) + padded(state, states) + padded(key, keys) + Printable.of(name));
-    }
-
-    private static String padded(String text, int width) {
-        String shown = Printable.of(text);
-        return shown + " ".repeat(width - shown.length() + 2);
-    }
-
-    private static JsonObject json(KmipService service, Hits hits) {
-        JsonObject json = new JsonObject();
-        json.addProperty("provider", service.provider());
-        JsonArray keys = new JsonArray();
-        hits.entries().forEach(entry -> keys.add(KmipKeyText.json(entry)));
-        json.add("keys", keys);
-        json.addProperty("perhapsMore", hits.completeness() == Hits.Completeness.PERHAPS_MORE);
-        json.addProperty("askedAs", hits.ours());
-        return json;
     }
 }

@@ -1,16 +1,17 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Made;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Mode;
 import io.tidemark.pipeline.extras.kmip.KeyCreation.Then;
-import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.io.PrintStream;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,46 +54,41 @@ final class KmipMadeText {
         return dryRun ? Mode.PLAN : Mode.RUN;
     }
 
-    ExitCode tell(CommandContext context, KmipService service, Made made) {
-        if (json) {
-            context.console().out().println(json(service, made));
-        } else {
-            print(context.console().out(), service, made);
-        }
-        return made.twins().isEmpty() ? ExitCode.DONE : ExitCode.KEYS;
-    }
+    private record Report(
+            String provider,
+            boolean done,
+            String name,
+            int bits,
+            @Nullable KmipKey key,
+            @Nullable String checkValue,
+            List<String> othersOfThatName) {}
 
-    private static void print(PrintStream out, KmipService service, Made made) {
-        Entry entry = made.entry();
-        if (entry == null) {
-            out.println("to be made at provider " + service.provider() + ": AES " + made.bits() + ", named \""
-                    + Printable.of(made.name()) + "\", "
-                    + (made.then() == Then.ACTIVATE ? "activated" : "left Pre-Active, as pg_tde leaves its keys"));
-        } else {
-            KmipKeyText.print(out, entry);
+    ExitCode tell(CommandContext context, KmipService service, Made made) {
+        PrintStream out = context.console().out();
+        KmipKey key = made.entry() == null ? null : KmipKey.of(made.entry());
+        String checkValue = Objects.toString(made.checkValue(), null);
+        ExitCode code = made.twins().isEmpty() ? ExitCode.DONE : ExitCode.KEYS;
+        if (json) {
+            List<String> twins =
+                    made.twins().stream().map(UniqueIdentifier::value).toList();
+            out.println(
+                    Json.of(new Report(service.provider(), key != null, name(), made.bits(), key, checkValue, twins)));
+            return code;
         }
-        if (made.checkValue() != null) {
-            KmipKeyText.line(out, "check value", made.checkValue().toString());
+        if (key == null) {
+            out.println("to be made at provider " + service.provider() + ": AES " + made.bits() + ", named \""
+                    + Printable.of(name()) + "\", "
+                    + (activate ? "activated" : "left Pre-Active, as pg_tde leaves its keys"));
+        } else {
+            key.print(out);
+        }
+        if (checkValue != null) {
+            KmipKey.line(out, "check value", checkValue);
         }
         if (!made.twins().isEmpty()) {
             out.println("another key of that name was made at the same time: " + made.twins()
                     + "; pg_tde uses neither until one is destroyed");
         }
-    }
-
-    private static JsonObject json(KmipService service, Made made) {
-        JsonObject json = new JsonObject();
-        json.addProperty("provider", service.provider());
-        json.addProperty("done", made.entry() != null);
-        json.addProperty("name", made.name());
-        json.addProperty("bits", made.bits());
-        json.add("key", KmipKeyText.json(made.entry()));
-        json.addProperty(
-                "checkValue",
-                made.checkValue() == null ? null : made.checkValue().toString());
-        JsonArray twins = new JsonArray();
-        made.twins().forEach(twin -> twins.add(twin.value()));
-        json.add("othersOfThatName", twins);
-        return json;
+        return code;
     }
 }

@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
-
+import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "query",
@@ -36,19 +36,21 @@ final class KmipQueryCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return new ServerDiagnosis(server.service(context)).hosts().reduce(ExitCode.DONE, (worst, host) -> {
+        KmipService service = server.service(context);
+        ServerDiagnosis diagnosis = new ServerDiagnosis(service);
+        ExitCode worst = ExitCode.DONE;
+        // One host after the other, so that none slows down another.
+        for (KmipHost address : service.hosts()) {
+            Host host = diagnosis.ask(address);
             Instant now = context.clock().instant();
             if (json) {
-                context.console().out().println(KmipHostJson.of(host, now));
+                context.console().out().println(Json.of(KmipHostReport.of(host, now)));
             } else {
                 new KmipHostText(host, now).print(context.console().out(), detail);
             }
-            return ExitCode.first(worst, code(host, now));
-        });
+            worst = ExitCode.first(worst, code(host, now));
+        }
+        return worst;
     }
 
     /** An expired certificate is an error even if the server still works with it, because after a restart it may refuse it. */

@@ -1,22 +1,19 @@
 package io.tidemark.pipeline.cli.kmip;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.extras.kmip.GivenKey;
 import io.tidemark.pipeline.extras.kmip.KeyCreation;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "register",
@@ -39,24 +36,17 @@ final class KmipRegisterCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        Path given = keyFile;
-        if (given == null) {
+        if (keyFile == null) {
             throw new UsageError("kmip register needs --key-file FILE");
         }
         KmipService service = made.server.service(context);
-        Path file = context.workingDirectory().resolve(given).normalize();
-        KeyCreation making = new KeyCreation(service, new KeyLookup(service), context.files());
-        return making.isOfDigits(file)
-                .filter(digits -> digits)
-                .doOnNext(digits -> context.console()
-                        .err()
-                        .println("tidemark: warning: key file " + Printable.of(file.toString()) + " "
-                                + KeyFile.OF_DIGITS))
-                .then(making.register(made.name(), file, made.then(), made.mode()))
-                .map(key -> made.tell(context, service, key));
+        Path file = context.workingDirectory().resolve(keyFile).normalize();
+        if (GivenKey.isOfDigits(file)) {
+            context.console()
+                    .err()
+                    .println("tidemark: warning: key file " + Printable.of(file.toString()) + " " + KeyFile.OF_DIGITS);
+        }
+        return made.tell(
+                context, service, new KeyCreation(service, made.then(), made.mode()).register(made.name(), file));
     }
 }

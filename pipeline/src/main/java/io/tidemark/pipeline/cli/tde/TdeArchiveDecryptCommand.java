@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.PassedOn;
@@ -10,7 +10,6 @@ import io.tidemark.pipeline.extras.wrapper.ArchiveWrapper;
 import io.tidemark.pipeline.extras.wrapper.CommandEnded;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "archive-decrypt",
@@ -26,18 +25,17 @@ final class TdeArchiveDecryptCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return new ArchiveWrapper(
-                        options.conversion(context),
-                        options.command(),
-                        options.plaintext(context),
-                        context.files(),
-                        context.events())
-                .run(options.file(context))
-                .thenReturn(ExitCode.DONE)
-                .onErrorMap(CommandEnded.class, ended -> new PassedOn(ended.status()));
+        ArchiveWrapper wrapper = new ArchiveWrapper(
+                options.conversion(context),
+                options.command(),
+                options.plaintext(context),
+                context.files(),
+                context.events());
+        try {
+            awaitDone(wrapper.run(options.file(context)));
+        } catch (CommandEnded ended) {
+            throw new PassedOn(ended.status());
+        }
+        return ExitCode.DONE;
     }
 }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.cli.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
-
+import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -10,9 +9,6 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.tde.ProviderChange;
-import io.tidemark.pipeline.extras.tde.ProviderChange.Change;
-import io.tidemark.pipeline.extras.tde.ProviderChange.Mode;
-import io.tidemark.pipeline.extras.tde.ProviderChange.Proof;
 import io.tidemark.pipeline.extras.tde.ProviderChange.Request;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
@@ -28,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "change-provider",
@@ -80,19 +75,16 @@ final class TdeChangeProviderCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Path data = context.workingDirectory().resolve(directory).normalize();
         Request request = new Request(database, name, type(), options());
-        ProviderChange change =
-                new ProviderChange(data, context.principalKeys(StandIns.of(Map.of()), data), context.files());
-        return change.run(request, withoutProof ? Proof.NONE : Proof.KEYS_FIT, dryRun ? Mode.PLAN : Mode.RUN)
-                .map(done -> {
-                    print(dryRun ? context.console().out() : context.console().report(Weight.GOOD), done);
-                    return ExitCode.DONE;
-                });
+        ProviderChange change = ProviderChange.plan(data, request);
+        Map<String, CheckValue> proven =
+                withoutProof ? Map.of() : change.prove(context.principalKeys(StandIns.of(Map.of()), data));
+        if (!dryRun) {
+            change.write();
+        }
+        print(dryRun ? context.console().out() : context.console().report(Weight.GOOD), change, proven);
+        return ExitCode.DONE;
     }
 
     private ProviderFile.@Nullable Type type() {
@@ -120,12 +112,11 @@ final class TdeChangeProviderCommand implements Verb {
         return given;
     }
 
-    private void print(PrintStream out, Change change) {
+    private void print(PrintStream out, ProviderChange change, Map<String, CheckValue> proven) {
         out.println(Printable.of("was  " + text(change.before())));
         out.println(Printable.of((dryRun ? "to be  " : "now  ") + text(change.after())));
-        change.proven()
-                .forEach((key, check) -> out.println(Printable.of(
-                        "found there: " + key + ", check value " + check + ", which opens pg_tde's files")));
+        proven.forEach((key, check) -> out.println(
+                Printable.of("found there: " + key + ", check value " + check + ", which opens pg_tde's files")));
         if (withoutProof) {
             out.println("not checked whether the new place has the keys: without them the server will not start");
         }

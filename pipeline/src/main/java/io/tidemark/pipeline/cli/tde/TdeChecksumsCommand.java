@@ -2,8 +2,6 @@ package io.tidemark.pipeline.cli.tde;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -13,16 +11,15 @@ import io.tidemark.pipeline.extras.tde.RelationCheck;
 import io.tidemark.pipeline.extras.tde.RelationReport;
 import io.tidemark.pipeline.extras.tde.RelationReport.Fault;
 import io.tidemark.pipeline.extras.tde.RelationReport.Kind;
+import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "checksums",
@@ -52,108 +49,69 @@ final class TdeChecksumsCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Path data = context.workingDirectory().resolve(directory).normalize();
         RelationCheck check =
                 new RelationCheck(data, context.configuration().limits().workers(), context.files());
-        String named = pgTde;
-        Mono<RelationReport> report = named == null
-                ? check.run(keys.directory(context, data.resolve("pg_tde")))
-                : check.runWith(keys.directory(
-                        context, context.workingDirectory().resolve(named).normalize()));
-        return report.map(found -> {
-            if (json) {
-                context.console().out().println(json(found));
-            } else {
-                print(context.console().out(), found);
-            }
-            return code(found);
-        });
+        RelationReport report = await(
+                pgTde == null
+                        ? check.run(keys.directory(context, data.resolve("pg_tde")))
+                        : check.runWith(keys.directory(
+                                context,
+                                context.workingDirectory().resolve(pgTde).normalize())));
+        if (json) {
+            context.console().out().println(Json.of(report));
+        } else {
+            print(context.console().out(), report);
+        }
+        return code(report);
     }
 
     private static ExitCode code(RelationReport report) {
-        if (report.faulty() == 0) {
+        if (report.filesWithFaults() == 0) {
             return ExitCode.DONE;
         }
-        return report.faults().stream().allMatch(fault -> fault.kind() == Kind.CLOSED)
+        return report.faults().stream().allMatch(fault -> fault.fault() == Kind.CLOSED)
                 ? ExitCode.KEYS
                 : ExitCode.INTEGRITY;
     }
 
     private static void print(PrintStream out, RelationReport report) {
-        report.faults().forEach(fault -> out.println(Printable.of(fault.path() + ": " + text(fault))));
-        if (report.faults().size() < report.faulty()) {
-            out.println("and " + (report.faulty() - report.faults().size()) + " more files");
+        report.faults().forEach(fault -> out.println(Printable.of(fault.file() + ": " + text(fault))));
+        if (report.faults().size() < report.filesWithFaults()) {
+            out.println("and " + (report.filesWithFaults() - report.faults().size()) + " more files");
         }
         if (!report.checksummed()) {
             out.println(
                     "not checksummed: this cluster has no data checksums, so only the headers of pages were checked");
         }
         out.println(report.files() + " files, " + report.encryptedFiles() + " of them encrypted, " + report.pages()
-                + " pages: " + (report.faulty() == 0 ? "no fault" : "faults in " + report.faulty()));
+                + " pages: " + (report.filesWithFaults() == 0 ? "no fault" : "faults in " + report.filesWithFaults()));
     }
 
     private static String text(Fault fault) {
-        return switch (fault.kind()) {
+        return switch (fault.fault()) {
             case BAD_PAGES -> fault.badPages() + " bad of " + fault.pages() + " pages, blocks " + blocks(fault);
             case NO_KEY -> "none of its " + fault.pages() + " pages is a plain one, and pg_tde has no key for it";
             case PLAIN_UNDER_KEY ->
                 "pg_tde has a key for it, but " + fault.badPages() + " of " + fault.pages()
                         + " pages are plain, blocks " + blocks(fault);
-            case DAMAGED_KEY ->
-                "none of its " + fault.pages() + " pages opens: "
-                        + (fault.why() == null ? "" : fault.why().getMessage());
+            case DAMAGED_KEY -> "none of its " + fault.pages() + " pages opens: " + fault.problem();
             case CUT -> "ends within a page";
-            case CLOSED ->
-                "encrypted, and not checked: "
-                        + (fault.why() == null ? "" : fault.why().getMessage());
+            case CLOSED -> "encrypted, and not checked: " + fault.problem();
         };
     }
 
     private static String blocks(Fault fault) {
-        return fault.bad().stream()
+        return fault.blocks().stream()
                         .limit(MOST_SPANS)
                         .map(TdeChecksumsCommand::span)
                         .collect(Collectors.joining(", "))
-                + (fault.bad().size() > MOST_SPANS ? ", …" : "");
+                + (fault.blocks().size() > MOST_SPANS ? ", …" : "");
     }
 
     private static String span(PageSpan span) {
         return span.count() == 1
                 ? Long.toString(span.firstPage())
                 : span.firstPage() + "-" + (span.firstPage() + span.count() - 1);
-    }
-
-    private static JsonObject json(RelationReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("checksummed", report.checksummed());
-        json.addProperty("files", report.files());
-        json.addProperty("encryptedFiles", report.encryptedFiles());
-        json.addProperty("pages", report.pages());
-        json.addProperty("filesWithFaults", report.faulty());
-        JsonArray faults = new JsonArray();
-        for (Fault fault : report.faults()) {
-            JsonObject line = new JsonObject();
-            line.addProperty("file", fault.path());
-            line.addProperty(
-                    "fault", fault.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-            line.addProperty("pages", fault.pages());
-            line.addProperty("badPages", fault.badPages());
-            JsonArray bad = new JsonArray();
-            fault.bad().forEach(span -> {
-                JsonArray pair = new JsonArray();
-                pair.add(span.firstPage());
-                pair.add(span.count());
-                bad.add(pair);
-            });
-            line.add("blocks", bad);
-            line.addProperty("problem", fault.why() == null ? null : fault.why().getMessage());
-            faults.add(line);
-        }
-        json.add("faults", faults);
-        return json;
     }
 }

@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "decrypt-relation",
@@ -53,22 +52,15 @@ final class TdeDecryptRelationCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Path given = context.workingDirectory().resolve(file).normalize();
         RelationSegment relation = relation(given);
-        return new RelationOpening(pgTde.open(context), context.files())
-                .decrypt(given, relation, output.destination(context))
-                .map(form -> {
-                    if (form == Form.PLAIN) {
-                        context.console()
-                                .remark(given + " was plain already: pg_tde has no key for relation "
-                                        + relation.locator() + ", and the pages are valid");
-                    }
-                    return ExitCode.DONE;
-                });
+        RelationOpening opening = new RelationOpening(pgTde.open(context), context.files());
+        if (await(opening.decrypt(given, relation, output.destination(context))) == Form.PLAIN) {
+            context.console()
+                    .remark(given + " was plain already: pg_tde has no key for relation " + relation.locator()
+                            + ", and the pages are valid");
+        }
+        return ExitCode.DONE;
     }
 
     private RelationSegment relation(Path given) {

@@ -9,7 +9,6 @@ import io.tidemark.pipeline.extras.tde.WalConversion.Coverage;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "decrypt-wal",
@@ -27,19 +26,11 @@ final class TdeDecryptWalCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Segment segment = options.segment(context);
-        return options.conversion(context)
-                .decrypt(segment, options.output.destination(context))
-                .map(found -> {
-                    if (found != Coverage.ENCRYPTED) {
-                        context.console()
-                                .remark(segment.name() + " was plain already: no part of it is in an encrypted range");
-                    }
-                    return ExitCode.DONE;
-                });
+        if (await(options.conversion(context).decrypt(segment, options.output.destination(context)))
+                != Coverage.ENCRYPTED) {
+            context.console().remark(segment.name() + " was plain already: no part of it is in an encrypted range");
+        }
+        return ExitCode.DONE;
     }
 }

@@ -9,7 +9,6 @@ import io.tidemark.pipeline.extras.tde.WalConversion.Coverage;
 import io.tidemark.pipeline.extras.tde.WalConversion.Segment;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "encrypt-wal",
@@ -23,20 +22,12 @@ final class TdeEncryptWalCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Segment segment = options.segment(context);
-        return options.conversion(context)
-                .encrypt(segment, options.output.destination(context))
-                .map(found -> {
-                    if (found == Coverage.PLAIN) {
-                        context.console()
-                                .remark(segment.name()
-                                        + " stays plain, because it is in a range that the server does not encrypt");
-                    }
-                    return ExitCode.DONE;
-                });
+        if (await(options.conversion(context).encrypt(segment, options.output.destination(context)))
+                == Coverage.PLAIN) {
+            context.console()
+                    .remark(segment.name() + " stays plain, because it is in a range that the server does not encrypt");
+        }
+        return ExitCode.DONE;
     }
 }

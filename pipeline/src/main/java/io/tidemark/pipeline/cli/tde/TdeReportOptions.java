@@ -2,14 +2,13 @@ package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.extras.tde.KeyInventory;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 /** The parameters and exit codes of commands that report on a {@code pg_tde} directory. */
 final class TdeReportOptions {
@@ -20,15 +19,11 @@ final class TdeReportOptions {
     TdeKeysOption keys = new TdeKeysOption();
 
     /** @param teller prints the report */
-    Mono<ExitCode> tell(CommandContext context, BiConsumer<PrintStream, KeyReport> teller) {
-        Path path = context.workingDirectory().resolve(directory).normalize();
-        return keys.directory(context, path).report().map(report -> {
-            teller.accept(context.console().out(), report);
-            return code(report);
-        });
-    }
+    ExitCode tell(CommandContext context, BiConsumer<PrintStream, KeyReport> teller) {
+        KeyReport report = KeyInventory.of(keys.directory(
+                context, context.workingDirectory().resolve(directory).normalize()));
+        teller.accept(context.console().out(), report);
 
-    private static ExitCode code(KeyReport report) {
         if (report.damage().isEmpty()) {
             return report.allOpened() ? ExitCode.DONE : ExitCode.KEYS;
         }

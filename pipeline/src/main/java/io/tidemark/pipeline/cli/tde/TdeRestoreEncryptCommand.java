@@ -9,7 +9,6 @@ import io.tidemark.pipeline.extras.wrapper.RestoreWrapper;
 import io.tidemark.pipeline.extras.wrapper.RestoreWrapper.Answer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "restore-encrypt",
@@ -25,18 +24,13 @@ final class TdeRestoreEncryptCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return new RestoreWrapper(
-                        options.conversion(context),
-                        options.command(),
-                        options.plaintext(context),
-                        context.random(),
-                        context.files(),
-                        context.events())
-                .run(options.file(context))
-                .map(answer -> answer == Answer.RESTORED ? ExitCode.DONE : ExitCode.ABSENT);
+        RestoreWrapper wrapper = new RestoreWrapper(
+                options.conversion(context),
+                options.command(),
+                options.plaintext(context),
+                context.random(),
+                context.files(),
+                context.events());
+        return await(wrapper.run(options.file(context))) == Answer.RESTORED ? ExitCode.DONE : ExitCode.ABSENT;
     }
 }

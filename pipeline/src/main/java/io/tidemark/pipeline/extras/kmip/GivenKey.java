@@ -12,13 +12,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /** Reads a key from the user's file in the same way as a key provider does. */
-final class GivenKey {
+public final class GivenKey {
     private static final int MOST_BYTES = 4096;
 
     private GivenKey() {}
 
     /** Returns whether {@link KeyFile#OF_DIGITS} applies to the file. Blocks. */
-    static boolean isOfDigits(Path file) {
+    public static boolean isOfDigits(Path file) {
         KeyMaterial key = read(file);
         byte[] raw = key.insecureCopy();
         try (SecretBytes copy = SecretBytes.copyOf(raw)) {

@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.extras.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.kmip.KeyMaterial;
 import io.tidemark.kmip.KmipException;
@@ -15,6 +19,7 @@ import io.tidemark.kmip.message.operation.Register;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.keys.kmip.HiddenKey;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KeyLookup.Entry;
 import io.tidemark.pipeline.keys.kmip.KmipFailure;
@@ -23,8 +28,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
 /**
  * Creates keys at a server for {@code kmip create} and {@code kmip register}. Few servers refuse a name that exists, but pg_tde
@@ -36,12 +39,14 @@ public final class KeyCreation {
 
     private final KmipService service;
     private final KeyLookup lookup;
-    private final Scheduler files;
+    private final Then then;
+    private final Mode mode;
 
-    public KeyCreation(KmipService service, KeyLookup lookup, Scheduler files) {
+    public KeyCreation(KmipService service, Then then, Mode mode) {
         this.service = service;
-        this.lookup = lookup;
-        this.files = files;
+        this.lookup = new KeyLookup(service);
+        this.then = then;
+        this.mode = mode;
     }
 
     /** What to do with the key after its creation. */
@@ -65,43 +70,20 @@ public final class KeyCreation {
      * @param twins other keys with the same name that appeared in the meantime
      */
     public record Made(
-            String name,
-            int bits,
-            Then then,
-            @Nullable Entry entry,
-            @Nullable CheckValue checkValue,
-            List<UniqueIdentifier> twins) {
-        public Made {
-            twins = List.copyOf(twins);
-        }
-    }
+            int bits, @Nullable Entry entry, @Nullable CheckValue checkValue, List<UniqueIdentifier> twins) {}
 
     /** Lets the server make a key. */
-    public Mono<Made> create(String name, int bits, Then then, Mode mode) {
-        Made plan = new Made(name, bits, then, null, null, List.of());
-        return requireNew(name).then(mode == Mode.PLAN ? Mono.just(plan) : made(plan, Create.aes(bits, USAGE, name)));
-    }
-
-    /** Returns whether the file has 32 bytes that are hexadecimal digits. The user may have meant a key of 16 bytes. */
-    public Mono<Boolean> isOfDigits(Path file) {
-        return Mono.fromCallable(() -> GivenKey.isOfDigits(file)).subscribeOn(files);
+    public Made create(String name, int bits) {
+        requireUsable(name);
+        return make(name, bits, null, Create.aes(bits, USAGE, name));
     }
 
     /** Stores the key from a file, which has 16 or 32 bytes, or the same as hexadecimal digits or base64. */
-    public Mono<Made> register(String name, Path file, Then then, Mode mode) {
+    public Made register(String name, Path file) {
         requireUsable(name);
-        return Mono.fromCallable(() -> GivenKey.read(file))
-                .subscribeOn(files)
-                .flatMap(key -> Mono.using(() -> key, lent -> register(name, lent, then, mode), KeyMaterial::close));
-    }
-
-    private Mono<Made> register(String name, KeyMaterial key, Then then, Mode mode) {
-        Made plan = new Made(name, key.length() * 8, then, null, GivenKey.checkValue(key), List.of());
-        return requireNew(name)
-                .then(
-                        mode == Mode.PLAN
-                                ? Mono.just(plan)
-                                : Mono.defer(() -> made(plan, Register.aes(key, USAGE, name))));
+        try (KeyMaterial key = GivenKey.read(file)) {
+            return make(name, key.length() * 8, GivenKey.checkValue(key), Register.aes(key, USAGE, name));
+        }
     }
 
     private static void requireUsable(String name) {
@@ -112,48 +94,50 @@ public final class KeyCreation {
         }
     }
 
-    private Mono<Void> requireNew(String name) {
-        requireUsable(name);
-        return lookup.ids(name)
-                .flatMap(ids -> ids.isEmpty()
-                        ? lookup.hidden(name)
-                                .filter(hidden -> hidden.where() == Locate.Storage.ARCHIVED)
-                                .flatMap(archived -> Mono.error(new RefusedForSafety(
-                                        "there is a key named \"" + name + "\" already: " + archived.id()
-                                                + ", which is archived",
-                                        "after its recovery two keys would have this name, and pg_tde could use neither; choose another "
-                                                + "name")))
-                        : Mono.error(new RefusedForSafety(
-                                "there is a key named \"" + name + "\" already: " + ids.get(0)
-                                        + (ids.size() == 1 ? "" : " and others"),
-                                "of two keys with one name pg_tde uses neither; choose another name")));
+    private void requireNew(String name) {
+        String exists = "there is a key named \"" + name + "\" already: ";
+        List<UniqueIdentifier> ids = await(lookup.ids(name));
+        if (!ids.isEmpty()) {
+            throw new RefusedForSafety(
+                    exists + ids.get(0) + (ids.size() == 1 ? "" : " and others"),
+                    "of two keys with one name pg_tde uses neither; choose another name");
+        }
+        HiddenKey hidden = awaitOptional(lookup.hidden(name)).orElse(null);
+        if (hidden != null && hidden.where() == Locate.Storage.ARCHIVED) {
+            throw new RefusedForSafety(
+                    exists + hidden.id() + ", which is archived",
+                    "after its recovery two keys would have this name, and pg_tde could use neither; choose another name");
+        }
     }
 
-    private Mono<Made> made(Made plan, RequestPayload<UniqueIdentifier> making) {
-        return service.ask(making)
-                .onErrorMap(
-                        KeysFailed.class,
-                        failure -> isNameTaken(failure)
-                                ? taken(plan.name(), failure)
-                                : KmipFailure.inDoubt(failure, "locate --name " + plan.name()))
-                .flatMap(id -> activated(plan, id)
-                        .onErrorResume(KeysFailed.class, failure -> undone(id, failure))
-                        .then(Mono.defer(() -> lookup.entry(id)))
-                        .zipWith(Mono.defer(() -> lookup.ids(plan.name())))
-                        .map(both -> new Made(
-                                plan.name(),
-                                plan.bits(),
-                                plan.then(),
-                                both.getT1(),
-                                plan.checkValue(),
-                                both.getT2().stream()
-                                        .filter(other -> !other.equals(id))
-                                        .toList()))
-                        .onErrorMap(KeysFailed.class, failure -> halfDone(id, failure)));
-    }
-
-    private static boolean isNameTaken(KeysFailed failure) {
-        return failure.getCause() instanceof KmipException refused && KmipFailure.isNameTaken(refused);
+    private Made make(String name, int bits, @Nullable CheckValue checkValue, RequestPayload<UniqueIdentifier> making) {
+        requireNew(name);
+        if (mode == Mode.PLAN) {
+            return new Made(bits, null, checkValue, List.of());
+        }
+        UniqueIdentifier id;
+        try {
+            id = await(service.ask(making));
+        } catch (KeysFailed failure) {
+            throw failure.getCause() instanceof KmipException refused && KmipFailure.isNameTaken(refused)
+                    ? taken(name, failure)
+                    : KmipFailure.inDoubt(failure, "locate --name " + name);
+        }
+        try {
+            if (then == Then.ACTIVATE) {
+                activate(id);
+            }
+            Entry entry = await(lookup.entry(id));
+            return new Made(
+                    bits,
+                    entry,
+                    checkValue,
+                    await(lookup.ids(name)).stream()
+                            .filter(other -> !other.equals(id))
+                            .toList());
+        } catch (KeysFailed failure) {
+            throw reworded(failure, "the key was made, it is " + id + ", and then: " + failure.getMessage());
+        }
     }
 
     /** The failure if the server says that the name exists, although the search did not show it. */
@@ -164,39 +148,31 @@ public final class KeyCreation {
                         + " --name " + name + "` shows it if we may see it. Choose another name");
     }
 
-    private Mono<UniqueIdentifier> activated(Made plan, UniqueIdentifier id) {
-        return switch (plan.then()) {
-            case LEAVE -> Mono.just(id);
-            case ACTIVATE -> service.ask(new Activate(id));
-        };
-    }
-
     /**
      * Destroys a key that the server does not activate, because otherwise its name would stay in use. If it is not certain that
      * the server refused, the key stays.
      */
-    private <T> Mono<T> undone(UniqueIdentifier id, KeysFailed failure) {
-        if (failure.isTransient() || failure.getCause() instanceof KmipException cause && cause.isInDoubt()) {
-            return Mono.error(failure);
+    private void activate(UniqueIdentifier id) {
+        try {
+            awaitDone(service.ask(new Activate(id)));
+        } catch (KeysFailed failure) {
+            if (failure.isTransient() || failure.getCause() instanceof KmipException cause && cause.isInDoubt()) {
+                throw failure;
+            }
+            throw reworded(failure, failure.getMessage() + "; " + destroy(id));
         }
-        return service.ask(new Destroy(id))
-                .map(gone -> "it was destroyed again, so its name is free")
-                .onErrorResume(
-                        KeysFailed.class,
-                        refused -> Mono.just(
-                                "it is still there, since it cannot be destroyed either: " + refused.getMessage()))
-                .flatMap(what -> Mono.error(new KeysFailed(
-                        failure.reason(),
-                        failure.getMessage() + "; " + what,
-                        failure.hint().orElse(null),
-                        failure)));
     }
 
-    private static KeysFailed halfDone(UniqueIdentifier id, KeysFailed failure) {
-        return new KeysFailed(
-                failure.reason(),
-                "the key was made, it is " + id + ", and then: " + failure.getMessage(),
-                failure.hint().orElse(null),
-                failure);
+    private String destroy(UniqueIdentifier id) {
+        try {
+            awaitDone(service.ask(new Destroy(id)));
+            return "it was destroyed again, so its name is free";
+        } catch (KeysFailed refused) {
+            return "it is still there, since it cannot be destroyed either: " + refused.getMessage();
+        }
+    }
+
+    static KeysFailed reworded(KeysFailed failure, String message) {
+        return new KeysFailed(failure.reason(), message, failure.hint().orElse(null), failure);
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.extras.kmip;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.message.attribute.Attribute;
@@ -15,98 +15,77 @@ import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.Locale;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
- * Protects the keys that open the repositories of a configuration. A key can be one of them even if its server does not tell
- * its names, or if the configuration names the same server twice.
+ * Protects the keys that open the repositories of a configuration. A key can be one of them even if its server does not tell its names, or
+ * if the configuration names the same server twice.
+ *
+ * @param key the key at this service that the command would revoke or destroy
  */
-final class RecipientKeys {
-    private final KeySettings settings;
-    private final Function<InKmip, KmipService> services;
-
-    /** @param services gives the service of each provider */
-    RecipientKeys(KeySettings settings, Function<InKmip, KmipService> services) {
-        this.settings = settings;
-        this.services = services;
-    }
-
-    /** Fails with {@link RefusedForSafety} if the key is one of them, or if that cannot be found out. */
-    Mono<Void> requireNone(KmipService service, Entry key, String command) {
-        return Flux.fromIterable(settings.recipients())
-                .ofType(OfProvider.class)
-                .transform(inTurn(recipient -> require(recipient, service, key, command)))
-                .then();
+public record RecipientKeys(KmipService service, Entry key, String command) {
+    /**
+     * Fails with {@link RefusedForSafety} if the key is one of them, or if that cannot be found out.
+     *
+     * @param services gives the service of each provider
+     */
+    public void requireNone(KeySettings settings, Function<InKmip, KmipService> services) {
+        for (var recipient : settings.recipients()) {
+            if (recipient instanceof OfProvider of
+                    && of.key() != null
+                    && settings.providers().get(of.provider()) instanceof InKmip provider
+                    && (key.names().isEmpty() || key.names().contains(Attribute.pgTdeNameAsRead(of.key())))) {
+                requireOther(of.key(), provider, services);
+            }
+        }
     }
 
     /**
-     * Fails with {@link RefusedForSafety} if the key was left over when several hosts created it at the same time. Another host
-     * may have encrypted a keyset with it.
+     * Fails with {@link RefusedForSafety} if the key was left over when several hosts created it at the same time. Another host may have
+     * encrypted a keyset with it, and no configuration tells that.
      */
-    static Mono<Void> requireNotLeftOver(KmipService service, Entry key, String command) {
-        Mono<Boolean> leftOver = key.names().isEmpty()
-                ? new KeyLookup(service)
-                        .all(KmipKeyProvider.LEFT_OVER + key.id())
-                        .map(ids -> ids.contains(key.id()))
-                : Mono.just(key.names().stream().anyMatch(name -> name.startsWith(KmipKeyProvider.LEFT_OVER)));
-        return leftOver.flatMap(left -> left
-                ? Mono.error(new RefusedForSafety(
-                        command + " of " + key.id()
-                                + ": it was left over when several hosts made a key at once, and a keyset may need it",
-                        "say --unused if `tidemark keys status` shows its identifier in no repository"))
-                : Mono.empty());
+    public void requireNotLeftOver() {
+        if (key.names().isEmpty()
+                ? isNamed(service, KmipKeyProvider.LEFT_OVER + key.id())
+                : key.names().stream().anyMatch(name -> name.startsWith(KmipKeyProvider.LEFT_OVER))) {
+            throw new RefusedForSafety(
+                    command + " of " + key.id()
+                            + ": it was left over when several hosts made a key at once, and a keyset may need it",
+                    "say --unused if `tidemark keys status` shows its identifier in no repository");
+        }
     }
 
-    private Mono<Void> require(OfProvider recipient, KmipService service, Entry key, String command) {
-        String name = recipient.key();
-        if (name == null
-                || !(settings.providers().get(recipient.provider()) instanceof InKmip provider)
-                || !mayBeNamed(key, name)) {
-            return Mono.empty();
-        }
+    private void requireOther(String name, InKmip provider, Function<InKmip, KmipService> services) {
         String what = command + " of " + key.id() + ": ";
-        if (!key.names().isEmpty() && isSameServer(provider, service)) {
-            return Mono.error(() -> refused(what, name, provider));
+        String described = "the key " + KmipException.quoted(name) + " of provider " + provider.name();
+        boolean same;
+        try {
+            // The provider may be the same server under another address. Then the key has the same identifier there.
+            same = !key.names().isEmpty() && isSameServer(provider) || isNamed(services.apply(provider), name);
+        } catch (KeysFailed failure) {
+            throw new RefusedForSafety(
+                    what + "whether it is " + described
+                            + ", which opens repositories of this configuration, cannot be told: "
+                            + failure.getMessage(),
+                    "try again when that provider answers, or take the key out of keys.recipients",
+                    failure);
         }
-        // The provider may be the same server under another address. Then the key has the same identifier there.
-        return new KeyLookup(services.apply(provider))
-                .all(name)
-                .onErrorMap(KeysFailed.class, failure -> untold(what, name, provider, failure))
-                .flatMap(ids -> ids.contains(key.id()) ? Mono.error(refused(what, name, provider)) : Mono.empty());
+        if (same) {
+            throw new RefusedForSafety(
+                    what + described + " opens repositories of this configuration",
+                    "remove it from keys.recipients and run `tidemark keys rotate`; older generations of the keyset still need it");
+        }
     }
 
-    private static boolean mayBeNamed(Entry key, String name) {
-        return key.names().isEmpty() || key.names().contains(Attribute.pgTdeNameAsRead(name));
+    private boolean isNamed(KmipService at, String name) {
+        return await(new KeyLookup(at).all(name)).contains(key.id());
     }
 
-    private static boolean isSameServer(InKmip provider, KmipService service) {
+    private boolean isSameServer(InKmip provider) {
         return provider.hosts().stream()
                 .anyMatch(one -> service.hosts().stream()
                         .anyMatch(other -> one.port() == other.port()
                                 && one.name()
                                         .toLowerCase(Locale.ROOT)
                                         .equals(other.name().toLowerCase(Locale.ROOT))));
-    }
-
-    private static String described(String name, InKmip provider) {
-        return "the key " + KmipException.quoted(name) + " of provider " + provider.name();
-    }
-
-    private static RefusedForSafety refused(String what, String name, InKmip provider) {
-        return new RefusedForSafety(
-                what + described(name, provider) + " opens repositories of this configuration",
-                "remove it from keys.recipients and run `tidemark keys rotate`; older generations of the keyset "
-                        + "still need it");
-    }
-
-    private static RefusedForSafety untold(String what, String name, InKmip provider, @Nullable Throwable cause) {
-        return new RefusedForSafety(
-                what + "whether it is " + described(name, provider)
-                        + ", which opens repositories of this configuration, cannot be told: "
-                        + (cause == null ? "" : cause.getMessage()),
-                "try again when that provider answers, or take the key out of keys.recipients",
-                cause);
     }
 }

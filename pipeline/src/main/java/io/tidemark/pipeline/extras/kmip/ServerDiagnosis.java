@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.extras.kmip;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.client.HostReport;
@@ -10,10 +11,7 @@ import io.tidemark.kmip.message.operation.Query;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Finds out for each host of a key service what it is and whether it can be used. */
 public final class ServerDiagnosis {
@@ -42,21 +40,14 @@ public final class ServerDiagnosis {
     /** @param version the version in which requests are sent */
     public record Found(HostReport report, ProtocolVersion version, Query.Answer answer) {}
 
-    /**
-     * Asks the hosts one after the other in the order of the configuration, so that none slows down another. Fails only if our
-     * own files cannot be used.
-     */
-    public Flux<Host> hosts() {
-        return service.ours()
-                .map(Optional::of)
-                .defaultIfEmpty(Optional.empty())
-                .flatMapMany(ours ->
-                        Flux.fromIterable(service.hosts()).transform(inTurn(host -> host(host, ours.orElse(null)), 1)));
-    }
-
-    private Mono<Host> host(KmipHost host, @Nullable CertificateFacts ours) {
-        return service.look(host, QUESTION)
-                .map(seen -> new Host(host, ours, new Found(seen.report(), seen.version(), seen.answer()), null))
-                .onErrorResume(KmipException.class, failure -> Mono.just(new Host(host, ours, null, failure)));
+    /** Fails only if our own files cannot be used. */
+    public Host ask(KmipHost host) {
+        CertificateFacts ours = awaitOptional(service.ours()).orElse(null);
+        try {
+            var seen = await(service.look(host, QUESTION));
+            return new Host(host, ours, new Found(seen.report(), seen.version(), seen.answer()), null);
+        } catch (KmipException failure) {
+            return new Host(host, ours, null, failure);
+        }
     }
 }

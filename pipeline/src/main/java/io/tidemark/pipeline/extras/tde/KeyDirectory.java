@@ -33,15 +33,6 @@ public final class KeyDirectory {
     }
 
     /**
-     * Returns what is in the directory. If a principal key cannot be fetched, the report says so.
-     *
-     * @return fails if a file is damaged
-     */
-    public Mono<KeyReport> report() {
-        return new KeyInventory(this).report();
-    }
-
-    /**
      * Runs work with the keys, and wipes them afterwards.
      *
      * @return fails with {@link KeysFailed} if there are no keys. A missing or empty directory never means that all data is

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.extras.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
@@ -10,6 +13,7 @@ import io.tidemark.pipeline.extras.tde.KeyReport.Provider;
 import io.tidemark.pipeline.extras.tde.KeyReport.Range;
 import io.tidemark.pipeline.extras.tde.KeyReport.Relation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
@@ -26,15 +30,12 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /** Lists the content of a {@code pg_tde} directory. It opens each key once, and so finds out which ones are damaged. */
-final class KeyInventory {
-    private final KeyDirectory keys;
+public final class KeyInventory {
+    private KeyInventory() {}
 
-    KeyInventory(KeyDirectory keys) {
-        this.keys = keys;
-    }
-
-    Mono<KeyReport> report() {
-        return keys.use(Scope.FULL, loaded -> Mono.fromCallable(() -> report(loaded)));
+    /** If a principal key cannot be fetched, the report says so. */
+    public static KeyReport of(KeyDirectory keys) {
+        return await(keys.use(Scope.FULL, loaded -> Mono.fromCallable(() -> report(loaded))));
     }
 
     private static KeyReport report(LoadedKeys loaded) {
@@ -47,16 +48,19 @@ final class KeyInventory {
     private static KeyFile keyFile(LoadedKeys loaded, String name, PrincipalKeyHeader header) {
         PrincipalKeyUse use =
                 Objects.requireNonNull(loaded.opened().principals().get(name));
-        return new KeyFile(
-                name,
-                header.version(),
-                scope(header.info().database()),
+        KeysFailed why = loaded.opened().closed().get(name);
+        KeyReport.Principal principal = new KeyReport.Principal(
                 use.key(),
                 use.provider(),
                 use.type(),
-                header.info().created(),
-                use.check(),
-                loaded.opened().closed().get(name),
+                header.info().created().toString(),
+                use.check() == null ? null : use.check().hex(),
+                why == null ? null : why.getMessage());
+        return new KeyFile(
+                name,
+                header.version().toString(),
+                scope(header.info().database()),
+                principal,
                 name.equals(TdeFiles.WAL_KEYS) ? List.of() : relations(loaded.files(), name));
     }
 
@@ -95,7 +99,8 @@ final class KeyInventory {
         long database = Long.parseLong(name.substring(0, name.indexOf('_')));
         return files.relationKeys(database).stream()
                 .flatMap(file -> file.entries().stream())
-                .map(entry -> new Relation(entry.tablespace(), entry.relation(), entry.cipher(), entry.fingerprint()))
+                .map(entry -> new Relation(
+                        entry.tablespace(), entry.relation(), entry.cipher().toString(), entry.fingerprint()))
                 .toList();
     }
 
@@ -105,7 +110,11 @@ final class KeyInventory {
                 : files.walKeys().stream()
                         .flatMap(file -> file.entries().stream())
                         .map(entry -> new Range(
-                                entry.kind(), entry.cipher(), entry.start().orElse(null), entry.fingerprint()))
+                                entry.kind(),
+                                entry.cipher().toString(),
+                                entry.start().map(at -> at.timeline().number()).orElse(null),
+                                entry.start().map(WalLocation::lsn).orElse(null),
+                                entry.fingerprint()))
                         .toList();
     }
 
@@ -121,7 +130,12 @@ final class KeyInventory {
                         .distinct()
                         .toList();
                 all.add(new Provider(
-                        owner == PrincipalKeyHeader.Info.SERVER ? "global" : "database " + owner, provider, used));
+                        provider.id(),
+                        provider.name(),
+                        owner == PrincipalKeyHeader.Info.SERVER ? "global" : "database " + owner,
+                        provider.options().type().toString(),
+                        new TreeMap<>(provider.options().fields()),
+                        used));
             }
         }
         return all;

@@ -1,15 +1,11 @@
 package io.tidemark.pipeline.extras.tde;
 
-import io.tidemark.crypto.keyset.CheckValue;
-import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.crypto.tde.keys.InternalKey;
-import io.tidemark.crypto.tde.keys.KeyFileVersion;
-import io.tidemark.crypto.tde.keys.ProviderFile;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import java.time.Instant;
+import io.tidemark.pipeline.json.Json;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,68 +16,54 @@ import org.jspecify.annotations.Nullable;
  * @param damage faults in the files, whether their principal keys could be fetched or not
  */
 public record KeyReport(
-        List<KeyFile> files, List<Range> ranges, List<Provider> providers, List<TidemarkException> damage) {
-    public KeyReport {
-        files = List.copyOf(files);
-        ranges = List.copyOf(ranges);
-        providers = List.copyOf(providers);
-        damage = List.copyOf(damage);
-    }
-
+        List<KeyFile> files,
+        List<Range> ranges,
+        @Json.Hidden List<Provider> providers,
+        List<TidemarkException> damage) {
     /** Returns whether every principal key was fetched and is the right one. */
     public boolean allOpened() {
-        return files.stream().allMatch(file -> file.why() == null);
+        return files.stream().allMatch(file -> file.principalKey().problem() == null);
     }
 
     /**
-     * A file with wrapped keys, and the principal key that wraps them.
+     * A file with wrapped keys.
      *
      * @param scope {@code server}, {@code default}, {@code database 5}
-     * @param provider the provider's name in pg_tde
-     * @param type {@code file}, {@code vault-v2}, {@code kmip}
-     * @param created when the principal key was made
-     * @param check the principal key's check value; null if the key was not fetched
-     * @param why the key was not fetched; null if it was
      */
     public record KeyFile(
-            String name,
-            KeyFileVersion version,
-            String scope,
-            String key,
-            String provider,
-            String type,
-            Instant created,
-            @Nullable CheckValue check,
-            @Nullable KeysFailed why,
-            List<Relation> relations) {
-        public KeyFile {
-            relations = List.copyOf(relations);
-        }
-    }
+            String file, String version, String scope, Principal principalKey, List<Relation> relations) {}
 
     /**
-     * A relation with a key.
+     * The principal key that wraps the keys of a file.
      *
-     * @param fingerprint of the wrapped key; it is the same in all copies of the entry
+     * @param provider the provider's name in pg_tde
+     * @param type {@code file}, {@code vault-v2}, {@code kmip}
+     * @param checkValue null if the key was not fetched
+     * @param problem why the key was not fetched; null if it was
      */
-    public record Relation(long tablespace, long number, InternalKey.Cipher cipher, String fingerprint) {}
+    public record Principal(
+            String name,
+            String provider,
+            String type,
+            String created,
+            @Nullable String checkValue,
+            @Nullable String problem) {}
+
+    /** @param fingerprint of the wrapped key; it is the same in all copies of the entry */
+    public record Relation(long tablespace, long relation, String cipher, String fingerprint) {}
 
     /** @param start null if no WAL has been written in this range yet */
     public record Range(
-            WalKeyFile.Kind kind,
-            InternalKey.Cipher cipher,
-            @Nullable WalLocation start,
+            WalKeyFile.Kind type,
+            String cipher,
+            @Nullable Long timeline,
+            @Nullable Lsn start,
             String fingerprint) {}
 
     /**
-     * A key provider.
-     *
      * @param scope {@code global}, {@code database 5}
      * @param keys names of the keys that key files use, each once
      */
-    public record Provider(String scope, ProviderFile.Provider description, List<String> keys) {
-        public Provider {
-            keys = List.copyOf(keys);
-        }
-    }
+    public record Provider(
+            int id, String name, String scope, String type, Map<String, String> options, List<String> keys) {}
 }

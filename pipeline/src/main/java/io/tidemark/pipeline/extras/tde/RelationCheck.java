@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,8 @@ public final class RelationCheck {
         InternalKey key = keys.opened().keys().relation(locator).orElse(null);
         KeysFailed why = key == null ? whyClosed(locator, keys) : null;
         if (why != null) {
-            return new Outcome(0, /* encrypted= */ true, new Fault(file.path(), Kind.CLOSED, 0, 0, List.of(), why));
+            return new Outcome(
+                    0, /* encrypted= */ true, new Fault(file.path(), Kind.CLOSED, 0, 0, List.of(), why.getMessage()));
         }
         Checksums checksums = control.checksumVersion() == 0 ? Checksums.NONE : Checksums.ALL;
         try (PageReview review = new PageReview(file.relation(), control.relationSegmentBlocks(), key, checksums);
@@ -115,7 +117,13 @@ public final class RelationCheck {
                     key != null || damaged != null,
                     kind == null
                             ? null
-                            : new Fault(file.path(), kind, found.badPages(), found.pages(), found.bad(), damaged));
+                            : new Fault(
+                                    file.path(),
+                                    kind,
+                                    found.badPages(),
+                                    found.pages(),
+                                    found.bad(),
+                                    damaged == null ? null : damaged.getMessage()));
         } catch (IOException e) {
             throw new PostgresFailed("cannot read " + file.onDisk() + ": " + e, e);
         }
@@ -190,7 +198,7 @@ public final class RelationCheck {
         }
 
         RelationReport report() {
-            faults.sort(java.util.Comparator.comparing(Fault::path));
+            faults.sort(Comparator.comparing(Fault::file));
             return new RelationReport(checksummed, files, encryptedFiles, pages, faulty, faults);
         }
     }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.extras.tde;
 
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.failure.KeysFailed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param checksummed whether the cluster's pages have checksums; if not, only their headers were checked
  * @param encryptedFiles the number of files for which pg_tde has a key
  * @param pages the number of pages that are not all zeros
- * @param faulty the number of files with a fault; the first {@value #MOST_FAULTS} are listed
+ * @param filesWithFaults the number of files with a fault; the first {@value #MOST_FAULTS} are listed
  */
 public record RelationReport(
-        boolean checksummed, long files, long encryptedFiles, long pages, long faulty, List<Fault> faults) {
+        boolean checksummed, long files, long encryptedFiles, long pages, long filesWithFaults, List<Fault> faults) {
     static final int MOST_FAULTS = 10_000;
 
     public RelationReport {
@@ -43,19 +42,15 @@ public record RelationReport(
     /**
      * A file with a fault.
      *
-     * @param path relative to the data directory
-     * @param bad numbers of the bad pages in the whole fork of the relation
-     * @param why the key could not be opened; null for other faults
+     * @param file relative to the data directory
+     * @param blocks numbers of the bad pages in the whole fork of the relation
+     * @param problem why the key could not be opened; null for other faults
      */
     public record Fault(
-            String path,
-            Kind kind,
+            String file,
+            Kind fault,
             long badPages,
             long pages,
-            List<PageSpan> bad,
-            @Nullable KeysFailed why) {
-        public Fault {
-            bad = List.copyOf(bad);
-        }
-    }
+            List<PageSpan> blocks,
+            @Nullable String problem) {}
 }
