@@ -1,6 +1,6 @@
 package io.tidemark.pipeline;
 
-import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class InstalledPlace {
     private InstalledPlace() {}
 
-    static Product.Installation ofThisProcess() {
+    static Installation ofThisProcess() {
         String said = System.getProperty("tidemark.launcher", "");
         if (said.isEmpty()) {
             throw new UsageError("this command needs to know its launcher: start it by bin/tidemark");
@@ -29,7 +29,7 @@ final class InstalledPlace {
         return libraries.stream()
                 .filter(Files::isDirectory)
                 .findFirst()
-                .map(place -> new Product.Installation(lasting(launcher), place))
+                .map(place -> new Installation(lasting(launcher), place))
                 .orElseThrow(() -> new UsageError("no jars at any of " + libraries));
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -85,9 +86,8 @@ final class SharedInstallation implements AutoCloseable {
     }
 
     /** Returns the files that the build has made. */
-    static Product.Installation built() {
-        return new Product.Installation(
-                ROOT.resolve("deploy/bin/tidemark"), ROOT.resolve("pipeline/target/tidemark/lib"));
+    static Installation built() {
+        return new Installation(ROOT.resolve("deploy/bin/tidemark"), ROOT.resolve("pipeline/target/tidemark/lib"));
     }
 
     /**
@@ -116,8 +116,8 @@ final class SharedInstallation implements AutoCloseable {
         }
     }
 
-    Product.Installation tidemark() {
-        return new Product.Installation(place.resolve("tidemark/bin/tidemark"), place.resolve("tidemark/lib"));
+    Installation tidemark() {
+        return new Installation(place.resolve("tidemark/bin/tidemark"), place.resolve("tidemark/lib"));
     }
 
     /** Returns the programs of a major version, unpacked. */

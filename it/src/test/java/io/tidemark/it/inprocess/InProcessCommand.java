@@ -15,8 +15,8 @@ import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.Stores;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.extras.demo.Product;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -70,8 +70,8 @@ public final class InProcessCommand {
         Console console =
                 new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL);
         Path root = Path.of(System.getProperty("tidemark.root"));
-        Product.Installation installed = new Product.Installation(
-                root.resolve("deploy/bin/tidemark"), root.resolve("pipeline/target/tidemark/lib"));
+        Installation installed =
+                new Installation(root.resolve("deploy/bin/tidemark"), root.resolve("pipeline/target/tidemark/lib"));
         EventLog events =
                 event -> stream.println(event.kind().code() + " " + event.kind().message() + " " + event.fields());
         return new CommandContext(

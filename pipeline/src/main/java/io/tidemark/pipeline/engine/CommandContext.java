@@ -13,8 +13,8 @@ import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
@@ -68,10 +68,7 @@ public final class CommandContext {
      * @param installation where this Tidemark is installed; asked for only by commands that need it
      */
     public record Caller(
-            GlobalOptions options,
-            Console console,
-            Path workingDirectory,
-            Supplier<Product.Installation> installation) {}
+            GlobalOptions options, Console console, Path workingDirectory, Supplier<Installation> installation) {}
 
     /** @param log asked for once, when the first part needs it */
     public CommandContext(Engine engine, Caller caller, Occasion occasion, Supplier<EventLog> log) {
@@ -113,7 +110,7 @@ public final class CommandContext {
         return caller.workingDirectory();
     }
 
-    public Product.Installation installation() {
+    public Installation installation() {
         return caller.installation().get();
     }
 

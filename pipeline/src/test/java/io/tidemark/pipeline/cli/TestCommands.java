@@ -11,8 +11,8 @@ import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Sink;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.extras.demo.Product;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -89,8 +89,7 @@ public final class TestCommands {
     }
 
     private CommandContext context(Engine engine, GlobalOptions options, EventLog events) {
-        Product.Installation installed =
-                new Product.Installation(Path.of("/opt/tidemark/bin/tidemark"), Path.of("/opt/tidemark/lib"));
+        Installation installed = new Installation(Path.of("/opt/tidemark/bin/tidemark"), Path.of("/opt/tidemark/lib"));
         return new CommandContext(
                 engine,
                 new CommandContext.Caller(options, console, directory, () -> installed),

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.failure.UsageError;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class NextTimeDaemon {
     }
 
     private static void start(CommandContext context) {
-        Product.Installation installation;
+        Installation installation;
         try {
             installation = context.installation();
         } catch (UsageError startedByHand) {

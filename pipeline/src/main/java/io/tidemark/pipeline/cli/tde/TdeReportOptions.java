@@ -2,7 +2,6 @@ package io.tidemark.pipeline.cli.tde;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.extras.tde.KeyInventory;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.io.PrintStream;
@@ -20,8 +19,9 @@ final class TdeReportOptions {
 
     /** @param teller prints the report */
     ExitCode tell(CommandContext context, BiConsumer<PrintStream, KeyReport> teller) {
-        KeyReport report = KeyInventory.of(keys.directory(
-                context, context.workingDirectory().resolve(directory).normalize()));
+        KeyReport report = keys.directory(
+                        context, context.workingDirectory().resolve(directory).normalize())
+                .report();
         teller.accept(context.console().out(), report);
 
         if (report.damage().isEmpty()) {

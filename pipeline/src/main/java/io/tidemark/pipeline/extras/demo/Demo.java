@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.extras.demo.DemoOutput.mebibytes;
 import static io.tidemark.pipeline.extras.demo.DemoOutput.rate;
 import static io.tidemark.pipeline.extras.demo.DemoOutput.seconds;
 
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -66,7 +67,7 @@ public final class Demo {
      */
     public static void run(
             Kind kind,
-            Product.Installation installation,
+            Installation installation,
             Leftovers leftovers,
             Clock clock,
             SecureRandom random,

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.extras.demo;
 
 import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.Account;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -60,8 +61,7 @@ final class DemoCluster implements AutoCloseable {
         this.password = token();
     }
 
-    static DemoCluster set(
-            Product.Installation installation, Demo.Leftovers leftovers, Clock clock, SecureRandom random) {
+    static DemoCluster set(Installation installation, Demo.Leftovers leftovers, Clock clock, SecureRandom random) {
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-demo-");
         Programs programs = Programs.in(scratch, clock);
         Path configuration = scratch.root().resolve("tidemark.yaml");

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.demo;
 
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -155,21 +156,5 @@ public final class Product {
                 new ArrayList<>(List.of(launcher.toString(), verb, "--config", configuration.toString()));
         command.addAll(List.of(arguments));
         return command;
-    }
-
-    /**
-     * Where an installation of Tidemark is.
-     *
-     * @param launcher the script {@code tidemark}
-     * @param libraries the directory of its jars and class-data archives
-     */
-    public record Installation(Path launcher, Path libraries) {
-        List<Path> files() throws IOException {
-            try (Stream<Path> files = Files.list(libraries)) {
-                return files.filter(file -> file.toString().matches(".*(\\.(jar|jsa|classes)|/tidemark-client)"))
-                        .sorted()
-                        .toList();
-            }
-        }
     }
 }

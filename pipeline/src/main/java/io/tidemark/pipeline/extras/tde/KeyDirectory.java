@@ -32,6 +32,11 @@ public final class KeyDirectory {
         this.files = files;
     }
 
+    /** Returns what is in the directory. If a principal key cannot be fetched, the report says so. */
+    public KeyReport report() {
+        return await(use(Scope.FULL, loaded -> Mono.fromCallable(() -> KeyInventory.report(loaded))));
+    }
+
     /**
      * Runs work with the keys, and wipes them afterwards.
      *

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.extras.tde;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
@@ -18,7 +16,6 @@ import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.TdeFiles.Scope;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,18 +24,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import reactor.core.publisher.Mono;
 
 /** Lists the content of a {@code pg_tde} directory. It opens each key once, and so finds out which ones are damaged. */
-public final class KeyInventory {
+final class KeyInventory {
     private KeyInventory() {}
 
-    /** If a principal key cannot be fetched, the report says so. */
-    public static KeyReport of(KeyDirectory keys) {
-        return await(keys.use(Scope.FULL, loaded -> Mono.fromCallable(() -> report(loaded))));
-    }
-
-    private static KeyReport report(LoadedKeys loaded) {
+    static KeyReport report(LoadedKeys loaded) {
         Map<String, PrincipalKeyHeader> headers = new TreeMap<>(loaded.files().headers());
         List<KeyFile> files = new ArrayList<>();
         headers.forEach((name, header) -> files.add(keyFile(loaded, name, header)));
