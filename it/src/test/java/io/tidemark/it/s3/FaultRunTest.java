@@ -1,5 +1,6 @@
 package io.tidemark.it.s3;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +9,8 @@ import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.it.s3.proxy.FaultPlan;
 import io.tidemark.pipeline.backup.FakeCluster;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.repair.Repair;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
 import io.tidemark.pipeline.stage.Compress;
@@ -152,12 +155,10 @@ final class FaultRunTest {
     /** Removes unfinished uploads and parts of failed backups. {@code repair} does so when they are some days old. */
     private void removeLeftovers(BucketCommands commands) {
         long before = commands.with(repository -> repository.store().leftovers().count());
-        Repair repair = new Repair(
-                new Compress(3, Schedulers.parallel()),
-                "a test",
-                Clock.offset(Clock.systemUTC(), LATER),
-                Repair.Mode.REMOVE);
-        RepairReport report = commands.with(repository -> repair.run(repository, Duration.ofHours(1)));
+        MarkWriter writer = new MarkWriter(
+                new Compress(3, Schedulers.parallel()), "a test", Clock.offset(Clock.systemUTC(), LATER));
+        RepairReport report = commands.with(
+                repository -> sequential(() -> Repair.run(repository, Duration.ofHours(1), writer, RunMode.APPLY)));
         System.out.println(report);
 
         assertThat(report.leftovers()).isEqualTo(before).isPositive();

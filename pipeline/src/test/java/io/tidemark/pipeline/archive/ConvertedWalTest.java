@@ -8,10 +8,11 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.Convert;
 import io.tidemark.pipeline.maintenance.convert.ConvertReport;
 import io.tidemark.pipeline.maintenance.repair.ConvertedWal;
-import io.tidemark.pipeline.maintenance.repair.Repair;
 import io.tidemark.pipeline.maintenance.repair.RepairReport;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.PrincipalKeys;
@@ -70,12 +71,12 @@ final class ConvertedWalTest {
         convert();
         List<String> before = normalNames();
 
-        RepairReport first = repair(Duration.ZERO, Repair.Mode.REMOVE);
-        RepairReport early = repair(DAY.minusSeconds(1), Repair.Mode.REMOVE);
+        RepairReport first = repair(Duration.ZERO, RunMode.APPLY);
+        RepairReport early = repair(DAY.minusSeconds(1), RunMode.APPLY);
         assertThat(asFound()).hasSize(2);
-        RepairReport dry = repair(DAY, Repair.Mode.DRY_RUN);
+        RepairReport dry = repair(DAY, RunMode.DRY_RUN);
         assertThat(asFound()).hasSize(2);
-        RepairReport last = repair(DAY, Repair.Mode.REMOVE);
+        RepairReport last = repair(DAY, RunMode.APPLY);
 
         assertThat(List.of(first.objects(), early.objects(), dry.objects(), last.objects()))
                 .containsExactly(0L, 0L, 2L, 2L);
@@ -91,8 +92,8 @@ final class ConvertedWalTest {
     void segmentsWithoutANormalForm_stay() {
         List<String> before = store.names();
 
-        assertThat(repair(Duration.ZERO, Repair.Mode.REMOVE).kept()).isEmpty();
-        assertThat(repair(DAY, Repair.Mode.REMOVE).objects()).isZero();
+        assertThat(repair(Duration.ZERO, RunMode.APPLY).kept()).isEmpty();
+        assertThat(repair(DAY, RunMode.APPLY).objects()).isZero();
 
         assertThat(store.names()).isEqualTo(before);
     }
@@ -105,11 +106,11 @@ final class ConvertedWalTest {
                 server.plain().get(SECOND),
                 Facts.WAL);
 
-        assertThat(repair(Duration.ZERO, Repair.Mode.REMOVE).kept())
+        assertThat(repair(Duration.ZERO, RunMode.APPLY).kept())
                 .singleElement()
                 .asString()
                 .contains(FIRST + ".tde.", "no sound normal form");
-        repair(DAY, Repair.Mode.REMOVE);
+        repair(DAY, RunMode.APPLY);
 
         assertThat(asFound()).hasSize(2);
     }
@@ -118,14 +119,14 @@ final class ConvertedWalTest {
     @Test
     void segmentWhoseNormalFormIsDamagedMeanwhile_stays() {
         convert();
-        repair(Duration.ZERO, Repair.Mode.REMOVE);
+        repair(Duration.ZERO, RunMode.APPLY);
         String name =
                 ObjectNames.segment(server.system(), WalFixtures.name(FIRST)).value();
         byte[] rotten = store.content(name);
         rotten[rotten.length / 2] ^= 1;
         store.plant(name, rotten);
 
-        assertThat(repair(DAY, Repair.Mode.REMOVE).objects()).isEqualTo(1);
+        assertThat(repair(DAY, RunMode.APPLY).objects()).isEqualTo(1);
 
         assertThat(asFound()).singleElement().asString().contains(FIRST);
     }
@@ -133,10 +134,10 @@ final class ConvertedWalTest {
     @Test
     void segmentThatNobodyCanOpenNow_stays() throws IOException {
         convert();
-        repair(Duration.ZERO, Repair.Mode.REMOVE);
+        repair(Duration.ZERO, RunMode.APPLY);
         TdeServer.takeKey(bench);
 
-        assertThat(repair(DAY, Repair.Mode.REMOVE).kept())
+        assertThat(repair(DAY, RunMode.APPLY).kept())
                 .singleElement()
                 .asString()
                 .contains("2 WAL segments", "keyring.per");
@@ -161,7 +162,7 @@ final class ConvertedWalTest {
     @Test
     void segmentThatAnotherRepairRemovesMeanwhile_isNoFault() {
         convert();
-        repair(Duration.ZERO, Repair.Mode.REMOVE);
+        repair(Duration.ZERO, RunMode.APPLY);
         String first = asFound().get(0);
         ObjectStore meddled = new ForwardingStore(store) {
             @Override
@@ -187,7 +188,7 @@ final class ConvertedWalTest {
     @Test
     void segmentThatTheStoreDoesNotGiveOut_isNamed_andTheRepairGoesOn() {
         convert();
-        repair(Duration.ZERO, Repair.Mode.REMOVE);
+        repair(Duration.ZERO, RunMode.APPLY);
         String first = asFound().get(0);
         ObjectStore archived = FaultyStore.of(
                 store, Fault.get().named(first).fails(new AccessRefused("it lies in an archive class", null)));
@@ -201,20 +202,20 @@ final class ConvertedWalTest {
     @Test
     void noteThatIsDamaged_isMadeAnew() {
         convert();
-        repair(Duration.ZERO, Repair.Mode.REMOVE);
+        repair(Duration.ZERO, RunMode.APPLY);
         List<String> notes = store.names().stream()
                 .filter(name -> name.startsWith("index/compared/"))
                 .toList();
         assertThat(notes).hasSize(2);
         store.plant(notes.get(0), new byte[100]);
 
-        assertThat(repair(DAY.multipliedBy(2), Repair.Mode.DRY_RUN).objects()).isEqualTo(1);
+        assertThat(repair(DAY.multipliedBy(2), RunMode.DRY_RUN).objects()).isEqualTo(1);
         assertThat(store.content(notes.get(0))).isEqualTo(new byte[100]);
-        assertThat(repair(DAY.multipliedBy(2), Repair.Mode.REMOVE).kept())
+        assertThat(repair(DAY.multipliedBy(2), RunMode.APPLY).kept())
                 .singleElement()
                 .asString()
                 .startsWith("1 converted WAL segment");
-        assertThat(repair(DAY.multipliedBy(3), Repair.Mode.REMOVE).objects()).isEqualTo(1);
+        assertThat(repair(DAY.multipliedBy(3), RunMode.APPLY).objects()).isEqualTo(1);
         assertThat(asFound()).isEmpty();
     }
 
@@ -237,24 +238,21 @@ final class ConvertedWalTest {
         assertThat(report).extracting(ConvertReport::converted).isEqualTo(2L);
     }
 
-    private RepairReport repair(Duration later, Repair.Mode mode) {
+    private RepairReport repair(Duration later, RunMode mode) {
         return repair(store, bench.server().principals(), later, mode);
     }
 
     private RepairReport repair(ObjectStore from, PrincipalKeys principals, Duration later) {
-        return repair(from, principals, later, Repair.Mode.REMOVE);
+        return repair(from, principals, later, RunMode.APPLY);
     }
 
-    private RepairReport repair(ObjectStore from, PrincipalKeys principals, Duration later, Repair.Mode mode) {
-        RepairReport report = new ConvertedWal(
-                        principals,
-                        new Compress(1, bench.cpu),
-                        "tidemark test",
-                        Clock.offset(ArchiveBench.CLOCK, later),
-                        bench.events::add,
-                        mode)
-                .run(bench.repository("a", from))
-                .block(Duration.ofSeconds(60));
+    private RepairReport repair(ObjectStore from, PrincipalKeys principals, Duration later, RunMode mode) {
+        RepairReport report = ConvertedWal.run(
+                bench.repository("a", from),
+                principals,
+                bench.events::add,
+                new MarkWriter(new Compress(1, bench.cpu), "tidemark test", Clock.offset(ArchiveBench.CLOCK, later)),
+                mode);
         assertThat(report).isNotNull();
         return report;
     }

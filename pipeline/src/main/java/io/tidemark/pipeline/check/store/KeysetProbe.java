@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -39,14 +41,14 @@ public final class KeysetProbe implements Probe.Independent {
 
     @Override
     public Flux<Finding> findings() {
-        return new KeysetStatus(access)
-                .of(repositories.stream().map(CheckedRepository::root).toList())
-                .collectList()
+        return sequential(() -> repositories.stream()
+                        .map(repository -> KeysetStatus.of(access, repository.root()))
+                        .toList())
                 .flatMapIterable(this::judged);
     }
 
-    private List<Finding> judged(List<KeysetStatus.Root> roots) {
-        int newest = roots.stream().mapToInt(KeysetStatus.Root::used).max().orElse(0);
+    private List<Finding> judged(List<KeysetStatus> roots) {
+        int newest = roots.stream().mapToInt(KeysetStatus::used).max().orElse(0);
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < roots.size(); i++) {
             CheckedRepository repository = repositories.get(i);
@@ -60,7 +62,7 @@ public final class KeysetProbe implements Probe.Independent {
         return findings;
     }
 
-    private List<Finding> of(CheckedRepository repository, KeysetStatus.Root root, int newest) {
+    private List<Finding> of(CheckedRepository repository, KeysetStatus root, int newest) {
         Throwable failure = root.failure();
         if (failure != null) {
             return List.of(Finding.failed(name(), repository + ": ", failure));
@@ -101,7 +103,7 @@ public final class KeysetProbe implements Probe.Independent {
         return findings;
     }
 
-    private static Optional<Generation> generation(KeysetStatus.Root root) {
+    private static Optional<Generation> generation(KeysetStatus root) {
         return root.generations().stream()
                 .filter(status -> status.number() == root.used())
                 .map(GenerationStatus::generation)
@@ -109,7 +111,7 @@ public final class KeysetProbe implements Probe.Independent {
                 .findFirst();
     }
 
-    private static String opened(KeysetStatus.Root root) {
+    private static String opened(KeysetStatus root) {
         String recipients = generation(root)
                 .map(generation -> generation.recipients().stream()
                         .map(recipient -> recipient.kind().word() + " \"" + recipient.name() + "\"")
@@ -126,7 +128,7 @@ public final class KeysetProbe implements Probe.Independent {
                         + "keys.recipients; tidemark keys rotate");
     }
 
-    private Finding rootNotConfigured(KeysetStatus.Root root) {
+    private Finding rootNotConfigured(KeysetStatus root) {
         return Finding.warning(
                 name(),
                 "cluster." + cluster.name()
@@ -135,9 +137,9 @@ public final class KeysetProbe implements Probe.Independent {
                 "compare with the recovery sheet, then configure cluster." + cluster.name() + ".root: " + root.root());
     }
 
-    private void requireOneCluster(List<KeysetStatus.Root> roots, List<Finding> findings) {
+    private void requireOneCluster(List<KeysetStatus> roots, List<Finding> findings) {
         List<String> uuids = roots.stream()
-                .map(KeysetStatus.Root::uuid)
+                .map(KeysetStatus::uuid)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.cli.backup;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.BackupResult;
@@ -28,6 +30,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.TemporaryDirectory;
+import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -205,7 +208,7 @@ public final class BackupCommand implements Verb {
     private static Mono<Void> held(CommandContext context, List<Repository> opened, BackupLabel label) {
         ExpireOperation expire = new ExpireOperation(context, context.cluster());
         return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> expire.hold(repository, label), 1))
+                .transform(inTurn(repository -> sequential(() -> expire.hold(repository, label)), 1))
                 .then()
                 .onErrorMap(why -> new StoreFailed(
                         "backup " + label + " is stored, but could not be held: " + why.getMessage(),
@@ -238,7 +241,7 @@ public final class BackupCommand implements Verb {
         BackupResult result = finished.result();
         JsonObject object = BackupReport.json(result);
         object.addProperty("held", hold);
-        object.add("expiry", ExpireText.json(finished.expiry()));
+        object.add("expiry", JsonParser.parseString(Json.of(ExpireText.json(finished.expiry()))));
         object.add("requests", TrafficJson.of(context.traffic()));
         List<String> text = new ArrayList<>(BackupReport.text(result));
         text.addAll(ExpireText.lines(finished.expiry()));

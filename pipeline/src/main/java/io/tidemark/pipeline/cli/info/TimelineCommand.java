@@ -110,16 +110,16 @@ public final class TimelineCommand implements Verb {
         if (html != null) {
             throw new UsageError("--abandon and --html: one of the two");
         }
-        return new ExpireOperation(context, context.cluster())
+        new ExpireOperation(context, context.cluster())
                 .decide(
                         context.configuration().repositories(chosen),
                         system == null
                                 ? null
                                 : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
                         timeline,
-                        undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON)
-                .doOnNext(repository -> print(context, repository, timeline))
-                .then(Mono.just(ExitCode.DONE));
+                        undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON,
+                        repository -> print(context, repository, timeline));
+        return Mono.just(ExitCode.DONE);
     }
 
     private void print(CommandContext context, String repository, TimelineId timeline) {

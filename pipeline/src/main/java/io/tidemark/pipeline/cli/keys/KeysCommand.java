@@ -1,12 +1,10 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.config.ClusterSettings;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
-import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
-import java.util.List;
 import picocli.CommandLine.Command;
-import reactor.core.publisher.Mono;
 
 /** The command {@code keys}: everything about the keyset of a cluster. */
 @Command(
@@ -27,21 +25,12 @@ public final class KeysCommand {
      * Creates the keys that {@code keys.recipients} names and that their servers do not have yet. Each one is reported on standard
      * error, because it exists from then on, even if the command fails later.
      */
-    public static Mono<Void> createMissingKeys(CommandContext context) {
-        return context.keys()
+    public static void createMissingKeys(CommandContext context) {
+        awaitDone(context.keys()
                 .create()
                 .doOnNext(made -> context.console()
                         .err()
                         .println("made " + Printable.of(made.key().described()) + " at provider \""
-                                + made.provider().name() + "\""))
-                .then();
-    }
-
-    /** Returns all repositories of the cluster, required ones first. */
-    static List<KeyRoot> roots(CommandContext context, ClusterSettings cluster) {
-        return context.configuration().repositories(List.of()).stream()
-                .map(repository ->
-                        new KeyRoot(repository.name(), repository.requirement(), context.store(cluster, repository)))
-                .toList();
+                                + made.provider().name() + "\"")));
     }
 }

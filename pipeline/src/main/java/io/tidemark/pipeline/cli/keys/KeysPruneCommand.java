@@ -1,22 +1,17 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
 import java.io.PrintStream;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code keys prune}: deletes old generations of the keyset. */
 @Command(
@@ -37,32 +32,24 @@ final class KeysPruneCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         if (yes && dryRun) {
             throw new UsageError("keys prune: either --yes or --dry-run");
         }
-        ClusterSettings cluster = context.cluster();
-        List<KeyRoot> roots = KeysCommand.roots(context, cluster);
-        KeysetPruning pruning = new KeysetPruning(context.keysets(cluster));
-        return (yes ? pruning.run(roots) : pruning.plan(roots)).map(pruned -> {
-            if (json) {
-                context.console().out().println(json(pruned));
-            } else {
-                print(
-                        yes
-                                ? context.console().report(Weight.GOOD)
-                                : context.console().out(),
-                        pruned);
-            }
-            if (!yes && !dryRun && !pruned.deletions().isEmpty()) {
-                throw new UsageError(
-                        "nothing was deleted: keys prune asks first", "say --yes to delete what is listed");
-            }
-            return ExitCode.DONE;
-        });
+        KeysetPruning.Pruned pruned =
+                new KeysOperation(context, context.cluster()).prune(yes ? RunMode.APPLY : RunMode.DRY_RUN);
+        if (json) {
+            context.console().out().println(Json.of(new Result(yes, pruned)));
+        } else {
+            print(
+                    yes
+                            ? context.console().report(Weight.GOOD)
+                            : context.console().out(),
+                    pruned);
+        }
+        if (!yes && !dryRun && !pruned.deletions().isEmpty()) {
+            throw new UsageError("nothing was deleted: keys prune asks first", "say --yes to delete what is listed");
+        }
+        return ExitCode.DONE;
     }
 
     private void print(PrintStream out, KeysetPruning.Pruned pruned) {
@@ -80,18 +67,5 @@ final class KeysPruneCommand implements Verb {
         out.println("have copied: no key was removed from the keyset, and no object was sealed again");
     }
 
-    private JsonObject json(KeysetPruning.Pruned pruned) {
-        JsonObject json = new JsonObject();
-        json.addProperty("deleted", yes);
-        json.addProperty("kept", pruned.kept());
-        JsonArray deletions = new JsonArray();
-        for (KeysetPruning.Deletion deletion : pruned.deletions()) {
-            JsonObject one = new JsonObject();
-            one.addProperty("repository", deletion.repository());
-            one.addProperty("generation", deletion.generation());
-            deletions.add(one);
-        }
-        json.add("generations", deletions);
-        return json;
-    }
+    private record Result(boolean deleted, @Json.Inline KeysetPruning.Pruned pruned) {}
 }

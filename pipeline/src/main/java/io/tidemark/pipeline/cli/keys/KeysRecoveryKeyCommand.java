@@ -2,13 +2,14 @@ package io.tidemark.pipeline.cli.keys;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.SecretReference;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -45,26 +46,21 @@ final class KeysRecoveryKeyCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Path given = out;
         if (given == null) {
             throw new UsageError("keys recovery-key needs --out FILE");
         }
         Path file = context.workingDirectory().resolve(given).normalize();
-        return Mono.using(
-                        this::secret,
-                        secret -> new RecoveryKeyPair(context.random(), context.files())
-                                .make(file, passphrase == null ? null : secret),
-                        secret -> Arrays.fill(secret, '\0'))
-                // The passphrase may be in a file.
-                .subscribeOn(context.files())
-                .map(made -> {
-                    print(context.console().out(), made);
-                    return ExitCode.DONE;
-                });
+        // The passphrase may be in a file.
+        print(
+                context.console().out(),
+                await(Mono.using(
+                                this::secret,
+                                secret -> new RecoveryKeyPair(context.random(), context.files())
+                                        .make(file, passphrase == null ? null : secret),
+                                secret -> Arrays.fill(secret, '\0'))
+                        .subscribeOn(context.files())));
+        return ExitCode.DONE;
     }
 
     private char[] secret() {
@@ -76,14 +72,19 @@ final class KeysRecoveryKeyCommand implements Verb {
                 .read("passphrase", System.getenv());
     }
 
+    private record Result(
+            String id,
+            @SerializedName("private") Path privateFile,
+            @SerializedName("public") Path publicFile,
+            String pem) {}
+
     private void print(PrintStream console, RecoveryKeyPair.Made made) {
         if (json) {
-            JsonObject report = new JsonObject();
-            report.addProperty("id", made.publicKey().id());
-            report.addProperty("private", made.privateFile().toString());
-            report.addProperty("public", made.publicFile().toString());
-            report.addProperty("pem", made.publicKey().toPem());
-            console.println(report);
+            console.println(Json.of(new Result(
+                    made.publicKey().id(),
+                    made.privateFile(),
+                    made.publicFile(),
+                    made.publicKey().toPem())));
             return;
         }
         console.println("recovery key " + made.publicKey().id());

@@ -1,17 +1,12 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.maintenance.init.Initialise.RecoveryKey;
-import io.tidemark.pipeline.maintenance.keyset.KeysetRotation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code keys rotate}: makes a new sealing key for everything that is archived from now on. */
 @Command(
@@ -36,19 +31,11 @@ final class KeysRotateCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        ClusterSettings cluster = context.cluster();
-        return (createKeys ? KeysCommand.createMissingKeys(context) : Mono.empty())
-                .then(Mono.defer(() -> context.keys().recipients()))
-                .flatMap(recipients -> new KeysetRotation(
-                                context.keysets(cluster),
-                                new GenerationMaker(recipients, context.clock(), context.cpu()))
-                        .run(
-                                KeysCommand.roots(context, cluster),
-                                withoutRecoveryKey ? RecoveryKey.WAIVED : RecoveryKey.REQUIRED))
-                .map(report -> RotationText.tell(context.console(), json, report));
+        KeysOperation keys = new KeysOperation(context, context.cluster());
+        if (createKeys) {
+            KeysCommand.createMissingKeys(context);
+        }
+        return RotationText.tell(
+                context.console(), json, keys.rotate(withoutRecoveryKey ? RecoveryKey.WAIVED : RecoveryKey.REQUIRED));
     }
 }

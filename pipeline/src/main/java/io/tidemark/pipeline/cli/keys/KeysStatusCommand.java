@@ -1,26 +1,24 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code keys status}: shows the generations of the keyset, which one is current, and who can open it. */
 @Command(
@@ -35,33 +33,33 @@ public final class KeysStatusCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
+        List<KeysetStatus> roots = new KeysOperation(context, context.cluster()).status();
+        int newest = roots.stream().mapToInt(KeysetStatus::used).max().orElse(0);
+        ExitCode worst = ExitCode.DONE;
+        for (KeysetStatus root : roots) {
+            if (json) {
+                context.console()
+                        .out()
+                        .println(Json.of(new Result(
+                                root.name(),
+                                root.location(),
+                                root.uuid(),
+                                root.root(),
+                                root.used(),
+                                root.remembered(),
+                                root.generations().stream()
+                                        .map(KeysStatusCommand::shown)
+                                        .toList(),
+                                message(root.failure()))));
+            } else {
+                print(context.console().out(), root, newest);
+            }
+            worst = ExitCode.first(worst, code(root, newest));
+        }
+        return worst;
     }
 
-    private Mono<ExitCode> work(CommandContext context) {
-        ClusterSettings cluster = context.cluster();
-        return new KeysetStatus(context.keysets(cluster))
-                .of(KeysCommand.roots(context, cluster))
-                .collectList()
-                .map(roots -> {
-                    ExitCode worst = ExitCode.DONE;
-                    int newest = roots.stream()
-                            .mapToInt(KeysetStatus.Root::used)
-                            .max()
-                            .orElse(0);
-                    for (KeysetStatus.Root root : roots) {
-                        if (json) {
-                            context.console().out().println(json(root));
-                        } else {
-                            print(context.console().out(), root, newest);
-                        }
-                        worst = ExitCode.first(worst, code(root, newest));
-                    }
-                    return worst;
-                });
-    }
-
-    private static ExitCode code(KeysetStatus.Root root, int newest) {
+    private static ExitCode code(KeysetStatus root, int newest) {
         Throwable failure = root.failure();
         if (failure != null) {
             return ExitCode.of(failure);
@@ -73,7 +71,7 @@ public final class KeysStatusCommand implements Verb {
         return bad ? ExitCode.INTEGRITY : ExitCode.DONE;
     }
 
-    private static void print(PrintStream out, KeysetStatus.Root root, int newest) {
+    private static void print(PrintStream out, KeysetStatus root, int newest) {
         out.println("repository \"" + root.name() + "\"  " + Printable.of(root.location()));
         if (root.uuid() != null) {
             out.println("  cluster     " + root.uuid());
@@ -113,40 +111,45 @@ public final class KeysStatusCommand implements Verb {
                         + UtcTime.format(generation.created());
     }
 
-    private static JsonObject json(KeysetStatus.Root root) {
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", root.name());
-        json.addProperty("location", root.location());
-        json.addProperty("cluster", root.uuid());
-        json.addProperty("root", root.root());
-        json.addProperty("used", root.used());
-        json.addProperty("remembered", root.remembered());
-        json.add("generations", generations(root.generations()));
-        Throwable failure = root.failure();
-        if (failure != null) {
-            json.addProperty("error", String.valueOf(failure.getMessage()));
+    private record Result(
+            String repository,
+            String location,
+            @Nullable String cluster,
+            @Nullable String root,
+            int used,
+            int remembered,
+            List<Shown> generations,
+            @Json.IfPresent @Nullable String error) {}
+
+    private record Shown(
+            int generation,
+            @Json.Inline @Nullable Opened opened,
+            @Json.Inline @Nullable Unusable unusable) {}
+
+    private record Opened(int keys, Instant created, String commitment, List<ShownRecipient> recipients) {}
+
+    private record Unusable(String problem, String what) {}
+
+    private static Shown shown(GenerationStatus status) {
+        Generation generation = status.generation();
+        GenerationProblem problem = status.problem();
+        if (generation != null) {
+            return new Shown(
+                    status.number(),
+                    new Opened(
+                            status.keys(),
+                            generation.created(),
+                            generation.commitment(),
+                            ShownRecipient.of(generation.recipients())),
+                    null);
         }
-        return json;
+        return new Shown(
+                status.number(),
+                null,
+                problem == null ? null : new Unusable(problem.kind().name().toLowerCase(Locale.ROOT), problem.what()));
     }
 
-    private static JsonArray generations(List<GenerationStatus> statuses) {
-        JsonArray all = new JsonArray();
-        for (GenerationStatus status : statuses) {
-            JsonObject one = new JsonObject();
-            one.addProperty("generation", status.number());
-            Generation generation = status.generation();
-            GenerationProblem problem = status.problem();
-            if (generation != null) {
-                one.addProperty("keys", status.keys());
-                one.addProperty("created", UtcTime.format(generation.created()));
-                one.addProperty("commitment", generation.commitment());
-                one.add("recipients", RecoverySheet.json(generation.recipients()));
-            } else if (problem != null) {
-                one.addProperty("problem", problem.kind().name().toLowerCase(Locale.ROOT));
-                one.addProperty("what", problem.what());
-            }
-            all.add(one);
-        }
-        return all;
+    static @Nullable String message(@Nullable Throwable failure) {
+        return failure == null ? null : String.valueOf(failure.getMessage());
     }
 }

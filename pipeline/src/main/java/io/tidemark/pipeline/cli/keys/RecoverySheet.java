@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.cli.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.keyset.FileRecipient;
 import io.tidemark.crypto.keyset.ProviderKey;
 import io.tidemark.crypto.keyset.ProviderRecipient;
@@ -10,9 +7,11 @@ import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Writes the recovery sheet that {@code init} prints. It contains everything that a recovery needs, except for the keys
@@ -31,7 +30,7 @@ public final class RecoverySheet {
         lines.add("keyset        generation " + report.generation() + ", made " + UtcTime.format(report.created()));
         for (InitReport.Made made : report.repositories()) {
             lines.add("repository    " + made.name() + "  " + Printable.of(made.location()) + "  ("
-                    + made.outcome().word() + ")");
+                    + made.outcome().name().toLowerCase(Locale.ROOT) + ")");
         }
         for (Recipient recipient : report.recipients()) {
             lines.add("opened by     " + describe(recipient));
@@ -92,54 +91,12 @@ public final class RecoverySheet {
                 + (key.check() == null ? "" : ", check value " + key.check());
     }
 
-    public static JsonArray json(List<Recipient> recipients) {
-        JsonArray all = new JsonArray();
-        for (Recipient recipient : recipients) {
-            JsonObject one = new JsonObject();
-            one.addProperty("kind", recipient.kind().word());
-            one.addProperty("name", recipient.name());
-            if (recipient instanceof FileRecipient file) {
-                one.addProperty("check", file.check().hex());
-            } else if (recipient instanceof RecoveryRecipient recovery) {
-                one.addProperty("id", recovery.id());
-            } else if (recipient instanceof ProviderRecipient server) {
-                one.add("key", json(server.key()));
-                one.addProperty("how", server.how().word());
-            }
-            all.add(one);
-        }
-        return all;
+    public static String json(InitReport report) {
+        return Json.of(new Sheet(
+                report,
+                "cluster." + report.cluster() + ".root=" + report.root(),
+                ShownRecipient.of(report.recipients())));
     }
 
-    private static JsonObject json(ProviderKey key) {
-        JsonObject json = new JsonObject();
-        json.addProperty("provider", key.provider());
-        json.addProperty("name", key.name());
-        json.addProperty("id", key.id());
-        CheckValue check = key.check();
-        json.addProperty("check", check == null ? null : check.hex());
-        return json;
-    }
-
-    public static JsonObject json(InitReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("cluster", report.cluster());
-        json.addProperty("uuid", report.uuid());
-        json.addProperty("root", report.root());
-        json.addProperty("setting", "cluster." + report.cluster() + ".root=" + report.root());
-        json.addProperty("generation", report.generation());
-        json.addProperty("created", UtcTime.format(report.created()));
-        json.add("recipients", json(report.recipients()));
-        JsonArray repositories = new JsonArray();
-        for (InitReport.Made made : report.repositories()) {
-            JsonObject one = new JsonObject();
-            one.addProperty("name", made.name());
-            one.addProperty("location", made.location());
-            one.addProperty("repository", made.repository());
-            one.addProperty("outcome", made.outcome().word());
-            repositories.add(one);
-        }
-        json.add("repositories", repositories);
-        return json;
-    }
+    private record Sheet(@Json.Inline InitReport report, String setting, List<ShownRecipient> recipients) {}
 }

@@ -1,14 +1,13 @@
 package io.tidemark.pipeline.cli.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.io.PrintStream;
-import java.util.Locale;
+import java.util.List;
 
 /** Writes the report of {@code keys rotate} and {@code keys recipients --apply}. */
 final class RotationText {
@@ -16,7 +15,7 @@ final class RotationText {
 
     static ExitCode tell(Console console, boolean json, RotationReport report) {
         if (json) {
-            console.out().println(json(report));
+            console.out().println(Json.of(new Result(report, ShownRecipient.of(report.recipients()))));
         } else {
             print(console.report(!report.behind().isEmpty() ? Weight.NEEDS_A_PERSON : Weight.GOOD), report);
         }
@@ -54,20 +53,5 @@ final class RotationText {
         }
     }
 
-    private static JsonObject json(RotationReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("outcome", report.outcome().name().toLowerCase(Locale.ROOT));
-        json.addProperty("generation", report.generation());
-        json.addProperty("keys", report.keys());
-        json.add("recipients", RecoverySheet.json(report.recipients()));
-        JsonArray behind = new JsonArray();
-        for (RotationReport.Behind one : report.behind()) {
-            JsonObject item = new JsonObject();
-            item.addProperty("repository", one.repository());
-            item.addProperty("why", one.why());
-            behind.add(item);
-        }
-        json.add("behind", behind);
-        return json;
-    }
+    private record Result(@Json.Inline RotationReport report, List<ShownRecipient> recipients) {}
 }

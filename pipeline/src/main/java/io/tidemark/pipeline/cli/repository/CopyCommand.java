@@ -1,15 +1,13 @@
 package io.tidemark.pipeline.cli.repository;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.cli.text.TrafficJson;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
@@ -17,6 +15,8 @@ import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.CopyOperation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import java.io.PrintStream;
@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code copy}: copies to one repository what another one has and it lacks. */
 @Command(
@@ -72,20 +71,18 @@ public final class CopyCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Share share = shard == null ? Share.WHOLE : share(shard);
-        ClusterSettings cluster = context.cluster();
+        CopyOperation operation = new CopyOperation(context, context.cluster());
         RepositorySettings target =
                 context.configuration().repositories(List.of(to)).get(0);
-        List<RepositorySettings> sources = sources(context, target);
-        CopyOperation.Request request = new CopyOperation.Request(target, sources, share);
         ProgressLine progress = new ProgressLine("copy", context.console(), context.clock(), context.cpu());
-        return new CopyOperation(context, cluster)
-                .opened(request, copy -> dryRun ? copy.plan() : progress.shownDuring(copy.run(progress)))
-                .map(report -> told(context, report));
+        List<RepositorySettings> sources = sources(context, target);
+        return told(
+                context,
+                dryRun
+                        ? operation.run(sources, target, share, RunMode.DRY_RUN, progress)
+                        : await(progress.shownDuring(
+                                sequential(() -> operation.run(sources, target, share, RunMode.APPLY, progress)))));
     }
 
     private List<RepositorySettings> sources(CommandContext context, RepositorySettings target) {
@@ -116,9 +113,7 @@ public final class CopyCommand implements Verb {
 
     private ExitCode told(CommandContext context, CopyReport report) {
         if (json) {
-            JsonObject object = json(report);
-            object.add("requests", TrafficJson.of(context.traffic()));
-            context.console().out().println(object);
+            context.console().out().println(Json.of(new Result(report, dryRun, TrafficJson.of(context.traffic()))));
         } else {
             PrintStream lines = dryRun
                     ? context.console().out()
@@ -153,25 +148,5 @@ public final class CopyCommand implements Verb {
         return lines;
     }
 
-    private JsonObject json(CopyReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("from", report.from());
-        json.addProperty("to", report.to());
-        json.addProperty("dryRun", dryRun);
-        json.addProperty("objects", report.objects());
-        json.addProperty("bytes", report.bytes());
-        json.addProperty("present", report.present());
-        json.add("backups", texts(report.backups()));
-        json.add("holds", texts(report.holds()));
-        json.add("notCopied", texts(report.notCopied()));
-        json.add("problems", texts(report.problems()));
-        json.addProperty("problemCount", report.problemCount());
-        return json;
-    }
-
-    private static JsonArray texts(List<String> texts) {
-        JsonArray all = new JsonArray();
-        texts.forEach(all::add);
-        return all;
-    }
+    private record Result(@Json.Inline CopyReport report, boolean dryRun, Object requests) {}
 }

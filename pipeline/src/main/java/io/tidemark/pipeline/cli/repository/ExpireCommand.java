@@ -1,13 +1,11 @@
 package io.tidemark.pipeline.cli.repository;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
@@ -15,19 +13,20 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.maintenance.expire.Expiry;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** The command {@code expire}: removes what no rule of the retention policy keeps, after a grace time. */
 @Command(
@@ -76,10 +75,6 @@ public final class ExpireCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         List<String> labels =
                 Stream.of(undo, hold, release).filter(Objects::nonNull).toList();
         if (labels.size() > 1 || dryRun && !labels.isEmpty()) {
@@ -88,11 +83,7 @@ public final class ExpireCommand implements Verb {
         ExpireOperation expire = new ExpireOperation(context, context.cluster());
         List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         if (!labels.isEmpty()) {
-            BackupLabel label = label(labels.get(0));
-            return held(
-                    context,
-                    release == null ? expire.hold(repositories, label) : expire.release(repositories, label),
-                    label);
+            return hold(context, expire, repositories, label(labels.get(0)));
         }
         List<RepositorySettings> ruled = repositories.stream()
                 .filter(repository -> expire.isSet(repository.name()))
@@ -103,26 +94,19 @@ public final class ExpireCommand implements Verb {
                     .println("cluster " + context.cluster().name()
                             + " has no rule that says what is kept, so nothing is deleted\nHINT: set cluster."
                             + context.cluster().name() + ".retention.keep-last, keep-daily, … or window");
-            return Mono.just(ExitCode.DONE);
+            return ExitCode.DONE;
         }
-        Expiry.Mode mode = dryRun ? Expiry.Mode.DRY_RUN : Expiry.Mode.EXPIRE;
         repositories.stream()
                 .filter(repository -> !ruled.contains(repository))
                 .forEach(repository -> context.console()
                         .remark("no rule applies to repository \"" + repository.name()
                                 + "\", so nothing is deleted there"));
-        return expire.run(ruled, mode)
-                .doOnNext(report -> print(
-                        dryRun ? context.console().out() : context.console().report(weight(report)),
-                        context,
-                        ExpireText.json(report, mode),
-                        ExpireText.lines(report, mode)))
-                .collectList()
-                .map(ExpireCommand::told);
-    }
-
-    private static Weight weight(ExpiryReport report) {
-        return (!report.problems().isEmpty() || report.refusedCount() > 0) ? Weight.NEEDS_A_PERSON : Weight.GOOD;
+        List<ExpiryReport> reports = new ArrayList<>();
+        expire.run(ruled, dryRun ? RunMode.DRY_RUN : RunMode.APPLY, report -> {
+            reports.add(report);
+            print(context, report, ExpireText.lines(report), !report.problems().isEmpty() || report.refusedCount() > 0);
+        });
+        return told(reports);
     }
 
     private static BackupLabel label(String text) {
@@ -132,18 +116,23 @@ public final class ExpireCommand implements Verb {
         return new BackupLabel(text);
     }
 
-    private Mono<ExitCode> held(CommandContext context, Flux<HoldReport> holding, BackupLabel label) {
-        return holding.doOnNext(report -> print(
-                        context.console()
-                                .report(
-                                        (!report.missing().isEmpty() || report.standing() == Standing.REMOVED)
-                                                ? Weight.NEEDS_A_PERSON
-                                                : Weight.GOOD),
-                        context,
-                        ExpireText.json(report),
-                        ExpireText.lines(report)))
-                .collectList()
-                .map(reports -> held(reports, label));
+    private ExitCode hold(
+            CommandContext context, ExpireOperation expire, List<RepositorySettings> repositories, BackupLabel label) {
+        List<HoldReport> reports = new ArrayList<>();
+        Consumer<HoldReport> print = report -> {
+            reports.add(report);
+            print(
+                    context,
+                    report,
+                    ExpireText.lines(report),
+                    !report.missing().isEmpty() || report.standing() == Standing.REMOVED);
+        };
+        if (release == null) {
+            expire.hold(repositories, label, print);
+        } else {
+            expire.release(repositories, label, print);
+        }
+        return held(reports, label);
     }
 
     private static ExitCode held(List<HoldReport> reports, BackupLabel label) {
@@ -186,11 +175,10 @@ public final class ExpireCommand implements Verb {
         return ExitCode.DONE;
     }
 
-    private void print(PrintStream lines, CommandContext context, JsonObject object, List<String> text) {
-        if (json) {
-            context.console().out().println(object);
-        } else {
-            text.forEach(lines::println);
-        }
+    private void print(CommandContext context, Record report, List<String> text, boolean needsAPerson) {
+        Console console = context.console();
+        PrintStream out =
+                json || dryRun ? console.out() : console.report(needsAPerson ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+        (json ? List.of(Json.of(report)) : text).forEach(out::println);
     }
 }

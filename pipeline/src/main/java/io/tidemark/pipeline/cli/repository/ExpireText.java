@@ -1,13 +1,9 @@
 package io.tidemark.pipeline.cli.repository;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
-import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
-import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -17,16 +13,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
-/** Writes the report of {@code expire}, as text and as JSON. */
+/** Writes the report of {@code expire}, for people, and the part about expiry in the report of a backup. */
 public final class ExpireText {
     private static final int SHOWN = 20;
 
     private ExpireText() {}
 
-    public static List<String> lines(ExpiryReport report, Expiry.Mode mode) {
-        boolean dryRun = mode == Expiry.Mode.DRY_RUN;
+    public static List<String> lines(ExpiryReport report) {
+        boolean dryRun = report.dryRun();
         List<String> lines = new ArrayList<>();
         lines.add("repository \"" + report.repository() + "\"" + (dryRun ? ", nothing was changed" : ""));
         report.backups().forEach(backup -> lines.add("  " + line(backup)));
@@ -86,21 +81,16 @@ public final class ExpireText {
         return report.backups().stream().filter(backup -> backup.fate() == fate).count();
     }
 
-    public static JsonArray json(List<Expired> expiry) {
-        JsonArray all = new JsonArray();
-        for (Expired expired : expiry) {
-            ExpiryReport report = expired.report();
-            JsonObject one = new JsonObject();
-            if (report != null) {
-                one = json(report, Expiry.Mode.EXPIRE);
-            } else {
-                one.addProperty("repository", expired.repository());
-                one.addProperty("error", ErrorText.inOneLine(expired.failure()));
-            }
-            all.add(one);
-        }
-        return all;
+    /** Returns the records that {@link Json} writes into the report of a backup, one for each repository. */
+    public static List<Record> json(List<Expired> expiry) {
+        return expiry.stream()
+                .<Record>map(expired -> expired.report() != null
+                        ? expired.report()
+                        : new NotExpired(expired.repository(), ErrorText.inOneLine(expired.failure())))
+                .toList();
     }
+
+    private record NotExpired(String repository, String error) {}
 
     private static String line(Outcome backup) {
         Instant until = backup.until();
@@ -112,36 +102,6 @@ public final class ExpireText {
         };
         return word + backup.label() + "  " + Printable.of(String.join("; ", backup.reasons()))
                 + (until == null ? "" : "; goes from " + until.truncatedTo(ChronoUnit.SECONDS) + " on");
-    }
-
-    public static JsonObject json(ExpiryReport report, Expiry.Mode mode) {
-        boolean dryRun = mode == Expiry.Mode.DRY_RUN;
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", report.repository());
-        json.addProperty("dryRun", dryRun);
-        JsonArray backups = new JsonArray();
-        report.backups().forEach(backup -> {
-            JsonObject one = new JsonObject();
-            one.addProperty("label", backup.label().value());
-            one.addProperty("system", backup.system().toString());
-            one.addProperty("fate", word(backup.fate()));
-            one.add("reasons", texts(backup.reasons()));
-            Instant until = backup.until();
-            if (until != null) {
-                one.addProperty("until", UtcTime.format(until));
-            }
-            backups.add(one);
-        });
-        json.add("backups", backups);
-        json.addProperty("expiredSegments", report.expiredSegments());
-        json.addProperty("deletedSegments", report.deletedSegments());
-        json.addProperty("deletedObjects", report.deletedObjects());
-        json.addProperty("deletedBytes", report.deletedBytes());
-        json.add("left", texts(report.left()));
-        json.add("problems", texts(report.problems()));
-        json.add("refused", texts(report.refused()));
-        json.addProperty("refusedCount", report.refusedCount());
-        return json;
     }
 
     public static List<String> lines(HoldReport report) {
@@ -159,25 +119,5 @@ public final class ExpireText {
             lines.add("  WAL           without a gap to " + report.walTo());
         }
         return lines;
-    }
-
-    public static JsonObject json(HoldReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", report.repository());
-        json.addProperty("label", report.label().value());
-        json.addProperty("standing", word(report.standing()));
-        json.add("missing", texts(report.missing()));
-        json.addProperty("walTo", report.walTo() == null ? null : report.walTo().toString());
-        return json;
-    }
-
-    private static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static JsonArray texts(List<String> texts) {
-        JsonArray all = new JsonArray();
-        texts.forEach(all::add);
-        return all;
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -27,7 +28,7 @@ import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.maintenance.expire.Expiry;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
@@ -278,7 +279,7 @@ public final class BackupOperation {
                 : Flux.fromIterable(opened)
                         .filter(repository -> expire.isSet(repository.name()))
                         .transform(inTurn(
-                                repository -> expire.run(repository, Expiry.Mode.EXPIRE)
+                                repository -> sequential(() -> expire.run(repository, RunMode.APPLY))
                                         .map(report -> new Expired(repository.name(), report, null))
                                         .onErrorResume(why -> Mono.just(new Expired(repository.name(), null, why))),
                                 1))
@@ -287,7 +288,7 @@ public final class BackupOperation {
 
     private Mono<Finished> locked(BackupResult result, List<Expired> expiry) {
         return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> new LockExtension(context.clock()).run(repository), 1))
+                .transform(inTurn(repository -> sequential(() -> LockExtension.run(repository, context.clock())), 1))
                 .collectList()
                 .map(locks -> new Finished(result, expiry, locks));
     }

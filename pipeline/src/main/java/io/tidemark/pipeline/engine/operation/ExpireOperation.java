@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -10,6 +10,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
@@ -19,22 +21,16 @@ import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Applies the retention policy of a cluster to its repositories, and holds or releases single backups. */
-public final class ExpireOperation {
-    private final CommandContext context;
-    private final ClusterSettings cluster;
-
-    public ExpireOperation(CommandContext context, ClusterSettings cluster) {
-        this.context = context;
-        this.cluster = cluster;
-    }
-
+/**
+ * Applies the retention policy of a cluster to its repositories, and holds or releases single backups. The methods for several
+ * repositories go on after a failure in one of them, and throw the first failure at the end.
+ */
+public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     /** Returns whether the cluster has a policy in a repository. Without one, nothing is ever deleted there. */
     public boolean isSet(String repository) {
         return policy(repository).isSet();
@@ -46,99 +42,88 @@ public final class ExpireOperation {
                 context.configuration().repositories(List.of(repository)).get(0));
     }
 
-    /**
-     * Opens the repositories one after the other. If some fail, the others are still done, and the first failure comes at the
-     * end.
-     */
-    public Flux<ExpiryReport> run(List<RepositorySettings> repositories, Expiry.Mode mode) {
-        return each(repositories, repository -> run(repository, mode));
+    public void run(List<RepositorySettings> repositories, RunMode mode, Consumer<ExpiryReport> reports) {
+        each(repositories, repository -> reports.accept(run(repository, mode)));
     }
 
     /** Applies the policy to a repository that is open. */
-    public Mono<ExpiryReport> run(Repository repository, Expiry.Mode mode) {
-        return new Expiry(policy(repository.name()), compress(), tool(), context.clock(), mode).run(repository);
+    public ExpiryReport run(Repository repository, RunMode mode) {
+        return Expiry.run(repository, policy(repository.name()), writer(context), mode);
     }
 
-    /**
-     * Keeps a backup for ever in each repository that has it. A backup that has expired, but was not deleted yet, comes back.
-     */
-    public Flux<HoldReport> hold(List<RepositorySettings> repositories, BackupLabel label) {
-        return each(repositories, repository -> hold(repository, label));
+    /** Keeps a backup for ever in each repository that has it. A backup that has expired, but was not deleted yet, comes back. */
+    public void hold(List<RepositorySettings> repositories, BackupLabel label, Consumer<HoldReport> reports) {
+        each(repositories, repository -> hold(repository, label).ifPresent(reports));
     }
 
-    /** Keeps a backup for ever in a repository that is open. */
-    public Mono<HoldReport> hold(Repository repository, BackupLabel label) {
-        return holds().hold(repository, label);
+    /** Keeps a backup for ever in a repository that is open. Empty if the repository does not have it. */
+    public Optional<HoldReport> hold(Repository repository, BackupLabel label) {
+        return new Holds(writer(context)).hold(repository, label);
     }
 
     /** Ends the hold of a backup, so that the policy decides about it again. */
-    public Flux<HoldReport> release(List<RepositorySettings> repositories, BackupLabel label) {
-        return each(repositories, repository -> holds().release(repository, label));
+    public void release(List<RepositorySettings> repositories, BackupLabel label, Consumer<HoldReport> reports) {
+        each(
+                repositories,
+                repository ->
+                        new Holds(writer(context)).release(repository, label).ifPresent(reports));
     }
 
     /**
-     * Records a decision about a timeline in the repositories, and emits their names. If some do not open, the others still get it,
-     * and the first failure comes at the end.
+     * Records a decision about a timeline in all repositories that open.
      *
      * @param system null if only one system has this timeline
+     * @param done gets the name of each repository that has the decision
      */
-    public Flux<String> decide(
+    public void decide(
             List<RepositorySettings> repositories,
             @Nullable SystemIdentifier system,
             TimelineId timeline,
-            Abandonment.Decision decision) {
-        return Flux.using(
-                ArrayList<Repository>::new,
-                opened -> {
-                    List<Throwable> failures = new ArrayList<>();
-                    Flux<String> recorded = Flux.defer(() -> opened.isEmpty()
-                            ? Flux.empty()
-                            : new Abandonment(compress(), tool(), context.clock())
-                                    .record(opened, system, timeline, decision));
-                    return Flux.fromIterable(repositories)
-                            .transform(inTurn(
-                                    settings -> context.open(cluster, settings)
-                                            .doOnNext(opened::add)
-                                            .doOnError(failures::add)
-                                            .onErrorComplete(),
-                                    1))
-                            .thenMany(recorded)
-                            .concatWith(
-                                    Mono.defer(() -> failures.isEmpty() ? Mono.empty() : Mono.error(failures.get(0))));
-                },
-                opened -> opened.forEach(Repository::close));
+            Abandonment.Decision decision,
+            Consumer<String> done) {
+        List<Repository> opened = new ArrayList<>();
+        List<RuntimeException> failures = new ArrayList<>();
+        try {
+            for (RepositorySettings settings : repositories) {
+                Mono<Repository> opening = context.open(cluster, settings);
+                try {
+                    opened.add(await(opening));
+                } catch (RuntimeException failure) {
+                    failures.add(failure);
+                }
+            }
+            if (!opened.isEmpty()) {
+                new Abandonment(writer(context)).record(opened, system, timeline, decision, done);
+            }
+        } finally {
+            opened.forEach(Repository::close);
+        }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
     }
 
-    private <T> Flux<T> each(List<RepositorySettings> repositories, Function<Repository, Mono<T>> work) {
-        return Flux.defer(() -> {
-            AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
-            return Flux.fromIterable(repositories)
-                    .transform(inTurn(
-                            settings -> Mono.usingWhen(
-                                            context.open(cluster, settings),
-                                            work,
-                                            opened -> Mono.fromRunnable(opened::close))
-                                    .onErrorResume(failure -> {
-                                        first.compareAndSet(null, failure);
-                                        return Mono.empty();
-                                    }),
-                            1))
-                    .concatWith(Mono.defer(() -> {
-                        Throwable failure = first.get();
-                        return failure == null ? Mono.empty() : Mono.error(failure);
-                    }));
-        });
+    private void each(List<RepositorySettings> repositories, Consumer<Repository> work) {
+        List<RuntimeException> failures = new ArrayList<>();
+        for (RepositorySettings settings : repositories) {
+            // A wrong setting is thrown here, and ends the command at once.
+            Mono<Repository> opening = context.open(cluster, settings);
+            try (Repository repository = await(opening)) {
+                work.accept(repository);
+            } catch (RuntimeException failure) {
+                failures.add(failure);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
     }
 
-    private Holds holds() {
-        return new Holds(compress(), tool(), context.clock());
-    }
-
-    private Compress compress() {
-        return new Compress(context.configuration().compression().level(), context.cpu());
-    }
-
-    private static String tool() {
-        return "tidemark " + ProductVersion.text();
+    /** Returns the writer of marks with the configured compression. */
+    public static MarkWriter writer(CommandContext context) {
+        return new MarkWriter(
+                new Compress(context.configuration().compression().level(), context.cpu()),
+                "tidemark " + ProductVersion.text(),
+                context.clock());
     }
 }

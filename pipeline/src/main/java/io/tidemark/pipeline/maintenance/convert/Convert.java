@@ -10,10 +10,10 @@ import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -85,7 +85,8 @@ public final class Convert {
                 .then()
                 .onErrorResume(
                         Unreadable::isDamaged,
-                        why -> Mono.fromRunnable(() -> same.forEach(one -> count.problem(one, why))));
+                        why -> Mono.fromRunnable(() -> same.forEach(
+                                one -> count.problems.add(one.name().objectName(), why.getMessage()))));
     }
 
     private static Mono<Void> converted(AsFoundConversion conversion, AsFoundObject one, Count count) {
@@ -93,19 +94,23 @@ public final class Convert {
                 .convert(one.name())
                 .doOnNext(outcome -> count.add(one, outcome))
                 .then()
-                .onErrorResume(KeysFailed.class, why -> Mono.fromRunnable(() -> count.closed(one, why)))
-                .onErrorResume(Unreadable::isDamaged, why -> Mono.fromRunnable(() -> count.problem(one, why)));
+                .onErrorResume(
+                        KeysFailed.class,
+                        why -> Mono.fromRunnable(
+                                () -> count.closed.add(one.name().objectName(), why.getMessage())))
+                .onErrorResume(
+                        Unreadable::isDamaged,
+                        why -> Mono.fromRunnable(
+                                () -> count.problems.add(one.name().objectName(), why.getMessage())));
     }
 
     /** Collects the figures for the report. May be called from any thread. */
     private static final class Count {
         private final String repository;
-        private final List<String> closed = new ArrayList<>();
-        private final List<String> problems = new ArrayList<>();
+        private final Remarks closed = new Remarks();
+        private final Remarks problems = new Remarks();
         private long asFound;
         private long converted;
-        private long closedCount;
-        private long problemCount;
 
         Count(String repository) {
             this.repository = repository;
@@ -125,24 +130,9 @@ public final class Convert {
             converted += outcome == Outcome.CONVERTED && !one.normal() ? 1 : 0;
         }
 
-        synchronized void closed(AsFoundObject one, KeysFailed why) {
-            closedCount++;
-            name(closed, one, why);
-        }
-
-        synchronized void problem(AsFoundObject one, Throwable why) {
-            problemCount++;
-            name(problems, one, why);
-        }
-
-        private static void name(List<String> named, AsFoundObject one, Throwable why) {
-            if (named.size() < ConvertReport.MOST_NAMED) {
-                named.add(one.name().objectName() + ": " + why.getMessage());
-            }
-        }
-
         synchronized ConvertReport report() {
-            return new ConvertReport(repository, asFound, converted, closed, closedCount, problems, problemCount);
+            return new ConvertReport(
+                    repository, asFound, converted, closed.named(), closed.count(), problems.named(), problems.count());
         }
     }
 }

@@ -7,9 +7,9 @@ import java.util.List;
  *
  * @param asFound how many segments are stored as found; a segment that several servers archived counts once
  * @param converted how many of them got their normal form, or would get it
- * @param closed objects that could not be opened because a key is missing, with the reason; the first {@value #MOST_NAMED}
+ * @param closed objects that could not be opened because a key is missing, with the reason; the first thousand
  * @param closedCount how many such objects there are
- * @param problems objects that are damaged, or that differ from the normal form already stored; the first {@value #MOST_NAMED}
+ * @param problems objects that are damaged, or that differ from the normal form already stored; the first thousand
  * @param problemCount how many such objects there are
  */
 public record ConvertReport(
@@ -20,7 +20,6 @@ public record ConvertReport(
         long closedCount,
         List<String> problems,
         long problemCount) {
-    static final int MOST_NAMED = 1000;
 
     public ConvertReport {
         closed = List.copyOf(closed);

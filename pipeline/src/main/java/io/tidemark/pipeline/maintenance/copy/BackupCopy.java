@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -9,10 +13,13 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.CopyReceipt;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.PutReceipt;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -20,6 +27,8 @@ import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,6 +42,10 @@ import reactor.core.publisher.Mono;
  */
 final class BackupCopy {
     private static final int MOST_NAMED = 5;
+    private static final Duration RENEWAL = Duration.ofMinutes(30);
+
+    /** The same as for the intent of a running backup. */
+    private static final Duration DEADLINE = Duration.ofHours(6);
 
     private final Route route;
     private final SystemIdentifier system;
@@ -40,6 +53,9 @@ final class BackupCopy {
     private final BackupClosure closure;
     /** The backup's timeline and the later ones, which have its last segment if a promotion came in that segment. */
     private final List<TimelineId> timelines;
+
+    /** When the next intent is due. */
+    private volatile Instant renewal = Instant.MIN;
 
     BackupCopy(Route route, Inventory system, Backup backup, ManifestLine.Header header) {
         this.route = route;
@@ -49,79 +65,141 @@ final class BackupCopy {
                 .map(RootInfo.Timeline::timeline)
                 .filter(one -> one.compareTo(header.timeline()) >= 0)
                 .toList();
-        this.closure =
-                new BackupClosure(route.from(), system, backup, route.to().store());
+        this.closure = new BackupClosure(route.from, system, backup, route.to.store());
     }
 
     /** Counts what would be copied. */
-    Mono<Void> plan() {
-        return whereItIsWanted(route.planned(packs()).then(manifestThere().flatMap(there -> {
-            if (there || !route.share().isWhole()) {
-                return Mono.<Void>empty();
-            }
-            route.count().backup(header.label());
-            return route.planned(sourceManifest().flux());
-        })));
+    void plan() {
+        if (isBeingRemoved()) {
+            return;
+        }
+        route.plan(packs());
+        if (!isPublished() && route.share.isWhole()) {
+            route.backups.add(header.label().value());
+            route.plan(route.from.store().stat(manifest()).flux());
+        }
     }
 
     /**
      * Copies what the target lacks. If the backup cannot be copied because of damage, this is counted as a problem. Errors of
      * the stores end the copy.
      */
-    Mono<Void> run() {
-        return manifestThere()
-                .flatMap(there -> {
-                    CopyIntent intent = new CopyIntent(route, system, header);
-                    Mono<Void> announced = there
-                            ? Mono.empty()
-                            : closure.packs()
-                                    .doOnNext(packs -> intent.uses(labels(packs)))
-                                    .then(intent.keep());
-                    Mono<Void> parts = Mono.defer(() -> route.copied(packs().delayUntil(pack -> intent(there, intent))))
-                            .then(Mono.defer(() -> there ? Mono.empty() : route.copied(ownWal())));
-                    return announced.then(whereItIsWanted(
-                            parts.then(there || !route.share().isWhole() ? Mono.empty() : publish(parts))));
-                })
-                .onErrorResume(BackupCopy::isDamage, why -> problem(String.valueOf(why.getMessage())));
+    void run() {
+        try {
+            if (!isPublished()) {
+                copyAndPublish();
+            } else if (!isBeingRemoved()) {
+                route.copy(packs());
+            }
+        } catch (ForeignObject | IntegrityFailed damage) {
+            route.problems.add(manifest(), damage.getMessage());
+        }
     }
 
-    private static Mono<Void> intent(boolean there, CopyIntent intent) {
-        return there ? Mono.empty() : intent.keep();
+    private void copyAndPublish() {
+        Mono<Void> intent = intent(List.copyOf(labels(await(closure.packs()))));
+        awaitDone(intent);
+        if (isBeingRemoved()) {
+            return;
+        }
+        copyParts(intent);
+        if (!route.share.isWhole()) {
+            return;
+        }
+        List<String> missing = awaitList(closure.missing());
+        if (!missing.isEmpty()) {
+            route.problems.add(manifest(), lacks(missing));
+            return;
+        }
+        if (awaitOptional(route.from.store().stat(manifest()).flatMap(route::copying))
+                        .orElse(null)
+                instanceof CopyReceipt.Copied) {
+            route.backups.add(header.label().value());
+        }
+        // An expiry that listed the needed packs before this copy's intent existed may have removed some since then.
+        if (await(closure.missing().hasElements())) {
+            copyParts(intent);
+        }
     }
 
-    private Mono<Void> problem(String why) {
-        return Mono.fromRunnable(() -> route.count().problem(manifest(), why));
+    private void copyParts(Mono<Void> intent) {
+        route.copy(packs().delayUntil(pack -> intent));
+        route.copy(Flux.fromIterable(timelines).transform(inTurn(this::ownWal)));
     }
 
-    private static boolean isDamage(Throwable error) {
-        return error instanceof ForeignObject || error instanceof IntegrityFailed;
+    /**
+     * Each subscription announces the copy in the target, unless this run has done so a short time ago. Without an intent, a cleanup would
+     * take the packs for the rest of an interrupted backup and delete them. The intents of the source are not copied, because they say that
+     * a backup runs there.
+     *
+     * @param uses the backups whose packs this backup refers to
+     */
+    private Mono<Void> intent(List<BackupLabel> uses) {
+        return Mono.defer(() -> {
+            Instant now = route.writer.clock().instant();
+            if (now.isBefore(renewal)) {
+                return Mono.empty();
+            }
+            renewal = now.plus(RENEWAL);
+            return route.to
+                    .store()
+                    .list(ObjectNames.intentPrefix(system, header.label()))
+                    .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
+                    .ofType(CatalogName.Intent.class)
+                    .map(CatalogName.Intent::number)
+                    .reduce(0, Math::max)
+                    .flatMap(last -> putIntent(last + 1, now, uses));
+        });
+    }
+
+    private Mono<Void> putIntent(int number, Instant now, List<BackupLabel> uses) {
+        Intent intent = new Intent(
+                        header.label(),
+                        number,
+                        header.backup(),
+                        header.parent(),
+                        header.node(),
+                        now,
+                        now.plus(DEADLINE),
+                        null)
+                .from(WalSegmentName.of(
+                        header.timeline(), header.redo(), header.cluster().segmentSize()))
+                .using(uses);
+        SealedBody body = route.writer.body(
+                "intent",
+                intent.write(),
+                facts -> facts.with("label", intent.label().value()).with("number", number));
+        // If another run has put its intent first, that one protects the packs as well.
+        return route.to
+                .objects()
+                .put(ObjectNames.intent(system, header.label(), number), body)
+                .ofType(PutReceipt.Foreign.class)
+                .flatMap(foreign -> Mono.error(new IntegrityFailed(
+                        foreign.name() + " in " + route.to + " is held by a foreign object: " + foreign.why())));
     }
 
     private ObjectName manifest() {
         return ObjectNames.manifest(system, header.label());
     }
 
-    private Mono<StoredObject> sourceManifest() {
-        return route.from().store().stat(manifest());
-    }
-
-    private Mono<Boolean> manifestThere() {
-        return route.to().store().stat(manifest()).hasElement();
+    private boolean isPublished() {
+        return awaitOptional(route.to.store().stat(manifest())).isPresent();
     }
 
     /**
-     * Does the work unless the backup is being removed in one of the two repositories. This is checked after the intent was
-     * put, as every backup does for its parent: a removal then sees either the intent or the finished copy.
+     * Returns whether one of the two repositories removes the backup, and notes that. This is asked after the intent was put, as every
+     * backup does for its parent: a removal then sees either the intent or the finished copy.
      */
-    private Mono<Void> whereItIsWanted(Mono<Void> work) {
-        return Flux.just(route.from(), route.to())
-                .transform(inTurn(repository -> RemovalMarks.of(repository.objects(), system, header.label())
-                        .filter(removal -> removal.phase() != RemovalMarks.Phase.KEPT)
-                        .map(removal -> "it is being removed in " + repository)))
-                .next()
-                .doOnNext(why -> route.count().leftOut(header.label(), why))
-                .hasElement()
-                .flatMap(removed -> removed ? Mono.empty() : work);
+    private boolean isBeingRemoved() {
+        for (Repository repository : List.of(route.from, route.to)) {
+            if (await(RemovalMarks.of(repository.objects(), system, header.label()))
+                            .phase()
+                    != RemovalMarks.Phase.KEPT) {
+                route.notCopied.add(header.label() + ": it is being removed in " + repository);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the packs that the manifest names and the target lacks. They may belong to this backup or to older ones. */
@@ -131,23 +209,12 @@ final class BackupCopy {
                     .map(pack -> ObjectNames.pack(system, pack.label(), pack.number()))
                     .collect(Collectors.toSet());
             return Flux.fromIterable(labels(packs))
-                    .transform(inTurn(
-                            label -> Missing.of(
-                                    route.from().store(), route.to().store(), ObjectNames.packPrefix(system, label)),
-                            1))
-                    .filter(object ->
-                            named.contains(object.name()) && route.share().has(object.name()));
+                    .transform(inTurn(label -> route.missing(ObjectNames.packPrefix(system, label)), 1))
+                    .filter(object -> named.contains(object.name()) && route.share.has(object.name()));
         });
     }
 
-    /**
-     * Returns the WAL that the backup itself needs and the target lacks. This WAL is copied even if it has expired in the
-     * target.
-     */
-    private Flux<StoredObject> ownWal() {
-        return Flux.fromIterable(timelines).transform(inTurn(this::ownWal));
-    }
-
+    /** Returns the WAL that the backup itself needs and the target lacks. This WAL is copied even if it has expired in the target. */
     private Flux<StoredObject> ownWal(TimelineId timeline) {
         WalSegmentSize size = header.cluster().segmentSize();
         WalSegmentName last = WalSegmentName.of(timeline, header.stop().lsn().plus(-1), size);
@@ -163,8 +230,7 @@ final class BackupCopy {
                 })
                 .map(segment -> ObjectNames.runPrefix(system, segment))
                 .distinctUntilChanged()
-                .transform(inTurn(
-                        run -> Missing.of(route.from().store(), route.to().store(), run), 1))
+                .transform(inTurn(run -> route.missing(run), 1))
                 .filter(object -> {
                     WalSegmentName segment = ObjectNames.parse(object.name())
                             .map(CatalogName::walSegment)
@@ -179,32 +245,8 @@ final class BackupCopy {
         return labels;
     }
 
-    /**
-     * Puts the manifest, then checks again that everything is there. An expiry that listed the needed packs before this copy's
-     * intent existed may have removed some since then. These are copied once more.
-     */
-    private Mono<Void> publish(Mono<Void> parts) {
-        return closure.missing()
-                .collectList()
-                .flatMap(missing -> missing.isEmpty()
-                        ? put().then(closure.missing().hasElements()).flatMap(lacks -> lacks ? parts : Mono.empty())
-                        : problem(lacks(missing)));
-    }
-
-    private Mono<Void> put() {
-        return sourceManifest()
-                .flatMap(route.copy()::of)
-                .doOnNext(receipt -> {
-                    route.count().add(receipt);
-                    if (receipt instanceof CopyReceipt.Copied) {
-                        route.count().backup(header.label());
-                    }
-                })
-                .then();
-    }
-
     private String lacks(List<String> missing) {
-        return route.to() + " lacks what the backup needs, so it is not published there: "
+        return route.to + " lacks what the backup needs, so it is not published there: "
                 + String.join(", ", missing.subList(0, Math.min(MOST_NAMED, missing.size())))
                 + (missing.size() > MOST_NAMED ? ", and " + (missing.size() - MOST_NAMED) + " more" : "");
     }

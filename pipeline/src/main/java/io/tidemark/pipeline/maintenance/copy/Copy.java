@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.copy;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -10,8 +11,6 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -19,13 +18,11 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.GenerationCopy;
 import io.tidemark.pipeline.keys.KeysetAccess;
-import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.StoredObject;
-import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -42,33 +39,23 @@ public final class Copy {
     private static final List<String> BEFORE_BACKUPS =
             List.of("abandoned", "tde", "tde-keys", "wal", "rival", "stream");
 
-    private static final int MOST_AT_ONCE = 8;
-
     private final KeysetAccess access;
-    private final Compress compress;
-    private final String tool;
-    private final Clock clock;
+    private final MarkWriter writer;
 
-    /** @param tool Tidemark's name and version, stored with each intent */
-    public Copy(KeysetAccess access, Compress compress, String tool, Clock clock) {
+    public Copy(KeysetAccess access, MarkWriter writer) {
         this.access = access;
-        this.compress = compress;
-        this.tool = tool;
-        this.clock = clock;
+        this.writer = writer;
     }
 
     /** Returns what would be copied. It reads only listings and the first lines of manifests, and writes nothing. */
-    public Mono<CopyReport> plan(Repository from, Repository to, Share share) {
-        return Mono.defer(() -> {
-            Route route = route(from, to, share, Progress.silent());
-            return systems(route)
-                    .transform(inTurn(
-                            system -> route.planned(beforeBackups(route, system))
-                                    .then(new HoldCopy(route, system.system()).plan())
-                                    .then(backups(route, system, BackupCopy::plan)),
-                            1))
-                    .then(Mono.fromSupplier(() -> report(route)));
-        });
+    public CopyReport plan(Repository from, Repository to, Share share) {
+        Route route = route(from, to, share, Progress.silent());
+        for (Inventory system : RootInfo.of(from).systems()) {
+            route.plan(beforeBackups(route, system.system()));
+            new HoldCopy(route, system.system()).plan();
+            eachBackup(route, system, BackupCopy::plan);
+        }
+        return route.report();
     }
 
     /**
@@ -76,18 +63,15 @@ public final class Copy {
      * only after all packs are there. A last run without shares adds the manifests. Fails with {@link IntegrityFailed} if the
      * repositories belong to different clusters, and with errors of keys and stores.
      */
-    public Mono<CopyReport> run(Repository from, Repository to, Share share, Progress progress) {
-        return Mono.defer(() -> {
-            Route route = route(from, to, share, progress);
-            return generations(from, to)
-                    .thenMany(systems(route))
-                    .transform(inTurn(
-                            system -> route.copied(beforeBackups(route, system))
-                                    .then(new HoldCopy(route, system.system()).run())
-                                    .then(backups(route, system, BackupCopy::run)),
-                            1))
-                    .then(Mono.fromSupplier(() -> report(route)));
-        });
+    public CopyReport run(Repository from, Repository to, Share share, Progress progress) {
+        Route route = route(from, to, share, progress);
+        awaitDone(generations(from, to));
+        for (Inventory system : RootInfo.of(from).systems()) {
+            route.copy(beforeBackups(route, system.system()));
+            new HoldCopy(route, system.system()).run();
+            eachBackup(route, system, BackupCopy::run);
+        }
+        return route.report();
     }
 
     /**
@@ -99,35 +83,16 @@ public final class Copy {
     public Mono<CopyReport> runWal(Repository from, Repository to, SystemIdentifier system, List<String> prefixes) {
         return Mono.defer(() -> {
             Route route = route(from, to, Share.WHOLE, Progress.silent());
-            List<String> all = new ArrayList<>();
-            CAPTURES.forEach(part -> all.add(system + "/" + part + "/"));
-            all.addAll(prefixes);
             return generations(from, to)
-                    .then(expired(from, to, system))
-                    .flatMapMany(expired -> Flux.fromIterable(all)
-                            .transform(inTurn(prefix -> Missing.of(from.store(), to.store(), prefix), 1))
-                            .filter(object -> isKnown(route, object) && isWanted(expired, object)))
-                    .transform(inTurn(route::copied, 1))
-                    .then(Mono.fromSupplier(() -> report(route)));
+                    .thenMany(wanted(route, system, parts(system, CAPTURES).concatWith(Flux.fromIterable(prefixes))))
+                    .transform(inTurn(route::copying, 1))
+                    .then(Mono.fromSupplier(route::report));
         });
     }
 
     private Route route(Repository from, Repository to, Share share, Progress progress) {
         requireSameCluster(from, to);
-        return new Route(
-                from,
-                to,
-                share,
-                new CopyCount(progress),
-                new SealedCopy(from, to, () -> generations(from, to)),
-                Math.min(
-                        MOST_AT_ONCE,
-                        Math.min(
-                                from.store().capabilities().concurrency(),
-                                to.store().capabilities().concurrency())),
-                compress,
-                tool,
-                clock);
+        return new Route(from, to, share, writer, new SealedCopy(from, to, () -> generations(from, to)), progress);
     }
 
     private Mono<Void> generations(Repository from, Repository to) {
@@ -148,20 +113,19 @@ public final class Copy {
         }
     }
 
-    private static Flux<Inventory> systems(Route route) {
-        return sequential(() -> RootInfo.of(route.from())).flatMapIterable(info -> info.systems());
+    private static Flux<StoredObject> beforeBackups(Route route, SystemIdentifier system) {
+        return wanted(route, system, parts(system, BEFORE_BACKUPS));
     }
 
-    private static Flux<StoredObject> beforeBackups(Route route, Inventory system) {
-        return expired(route.from(), route.to(), system.system())
-                .flatMapMany(expired -> Flux.fromIterable(BEFORE_BACKUPS)
-                        .transform(inTurn(
-                                part -> Missing.of(
-                                        route.from().store(), route.to().store(), system.system() + "/" + part + "/"),
-                                1))
-                        .filter(object -> route.share().has(object.name())
-                                && isKnown(route, object)
-                                && isWanted(expired, object)));
+    private static Flux<String> parts(SystemIdentifier system, List<String> names) {
+        return Flux.fromIterable(names).map(part -> system + "/" + part + "/");
+    }
+
+    private static Flux<StoredObject> wanted(Route route, SystemIdentifier system, Flux<String> prefixes) {
+        return expired(route.from, route.to, system)
+                .flatMapMany(expired -> prefixes.transform(inTurn(route::missing, 1))
+                        .filter(object ->
+                                route.share.has(object.name()) && isKnown(route, object) && isWanted(expired, object)));
     }
 
     private static Mono<List<ExpiredWal>> expired(Repository from, Repository to, SystemIdentifier system) {
@@ -188,37 +152,26 @@ public final class Copy {
     private static boolean isKnown(Route route, StoredObject object) {
         boolean known = ObjectNames.parse(object.name()).isPresent();
         if (!known) {
-            route.count().problem(object.name(), "Tidemark gives no object such a name");
+            route.problems.add(object.name(), "Tidemark gives no object such a name");
         }
         return known;
     }
 
-    private static Mono<Void> backups(Route route, Inventory system, Function<BackupCopy, Mono<Void>> work) {
-        return Flux.fromIterable(system.backups())
-                .transform(inTurn(backup -> backup(route, system, backup).flatMap(work), 1))
-                .then();
-    }
-
-    /** Returns the backup to copy. If there is no complete backup, the reason is counted and the result is empty. */
-    private static Mono<BackupCopy> backup(Route route, Inventory system, Backup backup) {
-        ManifestLine.Header header = backup.header();
-        if (header != null) {
-            return Mono.just(new BackupCopy(route, system, backup, header));
+    /** Does the work for each complete backup. For the others, the reason is noted. */
+    private static void eachBackup(Route route, Inventory system, Consumer<BackupCopy> work) {
+        for (Backup backup : system.backups()) {
+            ManifestLine.Header header = backup.header();
+            if (header != null) {
+                work.accept(new BackupCopy(route, system, backup, header));
+                continue;
+            }
+            switch (backup.state()) {
+                case COMPLETE, UNREADABLE ->
+                    route.problems.add(ObjectNames.manifest(system.system(), backup.label()), backup.problem());
+                case UNFINISHED -> route.notCopied.add(backup.label() + ": it is running or was interrupted");
+                case REMOVED -> route.notCopied.add(backup.label() + ": it was removed in " + route.from);
+                case ABANDONED -> route.notCopied.add(backup.label() + ": it was interrupted and given up");
+            }
         }
-        switch (backup.state()) {
-            case COMPLETE, UNREADABLE ->
-                route.count()
-                        .problem(
-                                ObjectNames.manifest(system.system(), backup.label()),
-                                String.valueOf(backup.problem()));
-            case UNFINISHED -> route.count().leftOut(backup.label(), "it is running or was interrupted");
-            case REMOVED -> route.count().leftOut(backup.label(), "it was removed in " + route.from());
-            case ABANDONED -> route.count().leftOut(backup.label(), "it was interrupted and given up");
-        }
-        return Mono.empty();
-    }
-
-    private static CopyReport report(Route route) {
-        return route.count().report(route.from().name(), route.to().name());
     }
 }

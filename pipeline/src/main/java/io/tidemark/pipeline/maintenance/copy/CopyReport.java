@@ -11,8 +11,7 @@ import java.util.List;
  * @param backups that the copy made complete in the target
  * @param holds the backups that the copy held or released in the target
  * @param notCopied backups that need no copy, with the reason
- * @param problems objects that could not be copied because they are damaged, forged or in conflict; the first {@value
- *     #MOST_NAMED}
+ * @param problems objects that could not be copied because they are damaged, forged or in conflict; the first thousand
  * @param problemCount how many such objects there are
  */
 public record CopyReport(
@@ -26,7 +25,6 @@ public record CopyReport(
         List<String> notCopied,
         List<String> problems,
         long problemCount) {
-    public static final int MOST_NAMED = 1000;
 
     public CopyReport {
         backups = List.copyOf(backups);

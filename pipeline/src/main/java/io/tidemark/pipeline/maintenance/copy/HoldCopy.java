@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -50,28 +53,34 @@ final class HoldCopy {
     }
 
     /** Counts what would be done. */
-    Mono<Void> plan() {
-        return steps().transform(inTurn(step -> route.planned(step.objects()).doOnSuccess(done -> tell(step))))
-                .then();
+    void plan() {
+        awaitEach(steps(), step -> {
+            route.plan(step.objects());
+            tell(step);
+        });
     }
 
     /** Runs before the backups are copied, so that no expiry finds a held backup without its hold. */
-    Mono<Void> run() {
-        return steps().transform(inTurn(step ->
-                        step.source().held() ? route.copied(step.objects()).then(held(step)) : released(step)))
-                .then();
+    void run() {
+        awaitEach(steps(), step -> {
+            if (step.source().held()) {
+                hold(step);
+            } else {
+                release(step);
+            }
+        });
     }
 
     private Flux<Step> steps() {
-        return route.from()
+        return route.from
                 .objects()
                 .names(ObjectNames.holdPrefix(system))
-                .filter(name -> route.share().isWhole())
+                .filter(name -> route.share.isWhole())
                 .mapNotNull(name -> label(ObjectNames.parse(name).orElse(null)))
                 .distinctUntilChanged()
                 .transform(inTurn(label -> Mono.zip(
-                        HoldState.of(route.from(), system, label),
-                        HoldState.of(route.to(), system, label),
+                        HoldState.of(route.from, system, label),
+                        HoldState.of(route.to, system, label),
                         (source, target) -> new Step(label, source, target))))
                 .filter(Step::isDue);
     }
@@ -83,38 +92,34 @@ final class HoldCopy {
         return name instanceof HoldChange change ? change.label() : null;
     }
 
-    private Mono<Void> held(Step step) {
+    private void hold(Step step) {
+        route.copy(step.objects());
         ObjectName hold = ObjectNames.hold(system, step.label());
-        return route.to()
-                .store()
-                .stat(hold)
-                .switchIfEmpty(Mono.fromRunnable(() ->
-                        route.count().problem(hold, "it cannot be read: hold the backup with tidemark expire --hold")))
-                .flatMap(there -> new Holds(route.compress(), route.tool(), route.clock())
-                        .bringBack(route.to(), system, step.label()))
-                .filter(standing -> standing != HoldReport.Standing.REMOVED)
-                .doOnNext(standing -> tell(step))
-                .then();
+        if (awaitOptional(route.to.store().stat(hold)).isEmpty()) {
+            route.problems.add(hold, "it cannot be read: hold the backup with tidemark expire --hold");
+        } else if (new Holds(route.writer).bringBack(route.to, system, step.label()) != HoldReport.Standing.REMOVED) {
+            tell(step);
+        }
     }
 
     /** Deletes first. If the note were there and the hold still too, the next copy would take that for a later hold. */
-    private Mono<Void> released(Step step) {
+    private void release(Step step) {
         ObjectName hold = ObjectNames.hold(system, step.label());
-        return (step.target().held() ? route.to().store().delete(hold) : Mono.<Void>empty())
-                .doOnSuccess(done -> tell(step))
-                .then(route.copied(step.objects()))
-                .onErrorResume(
-                        AccessRefused.class,
-                        why -> Mono.fromRunnable(() -> route.count()
-                                .problem(
-                                        hold,
-                                        "the backup was released, but stays held in " + route.to() + ": "
-                                                + why.getMessage())));
+        try {
+            if (step.target().held()) {
+                awaitDone(route.to.store().delete(hold));
+            }
+            tell(step);
+            route.copy(step.objects());
+        } catch (AccessRefused why) {
+            route.problems.add(
+                    hold, "the backup was released, but stays held in " + route.to + ": " + why.getMessage());
+        }
     }
 
     private void tell(Step step) {
         if (step.source().held() != step.target().held()) {
-            route.count().hold(step.label() + (step.source().held() ? ": held" : ": released"));
+            route.holds.add(step.label() + (step.source().held() ? ": held" : ": released"));
         }
     }
 }

@@ -1,60 +1,300 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
+import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.maintenance.change.Deletion;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
+import io.tidemark.pipeline.maintenance.retention.DatedBackup;
+import io.tidemark.pipeline.maintenance.retention.KnownTimeline;
+import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
-import io.tidemark.pipeline.stage.Compress;
-import java.time.Clock;
-import reactor.core.publisher.Mono;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a cluster's retention policy to one repository. A backup that no rule keeps is only marked at first. It is deleted by
- * the first run after its grace time, because a running recovery leaves no trace in a repository: only the grace time protects
- * it. Without a policy nothing is deleted.
+ * Applies a cluster's retention policy to one repository. A backup that no rule keeps is only marked at first. It is deleted by the first
+ * run after its grace period, because a running recovery leaves no trace in a repository: only the grace period protects it. Without a
+ * policy nothing is deleted.
  *
  * <p>A run may be killed at any moment, and several may run at once. One put decides each step, and the next run continues.
  */
 public final class Expiry {
+    private final Repository repository;
+    private final RootInfo info;
     private final RetentionPolicy policy;
     private final MarkWriter writer;
-    private final Mode mode;
+    private final Deletion deletion;
+    private final Instant now;
+    private final GraceClock clock;
 
-    /** Whether anything is changed. */
-    public enum Mode {
-        DRY_RUN,
-        EXPIRE
+    /** A backup whose deadline was before this time counts as interrupted. */
+    private final Instant over;
+
+    private final Map<BackupLabel, Found> complete = new HashMap<>();
+    private final Set<SystemIdentifier> unreadable = new HashSet<>();
+
+    /**
+     * Systems that have a backup which is kept although no rule keeps it. The policy's decision does not include the WAL that a recovery
+     * from such a backup needs, so no WAL of these systems is deleted.
+     */
+    private final Set<SystemIdentifier> guarded = new HashSet<>();
+
+    private final List<Outcome> outcomes = new ArrayList<>();
+    private final Remarks problems = new Remarks();
+
+    /** A complete backup, with its system and manifest. */
+    private record Found(Inventory system, Backup backup, Header header) {
+        DatedBackup dated() {
+            return DatedBackup.of(header, backup.held());
+        }
+
+        Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {
+            return new Outcome(backup.label(), system.system(), fate, reasons, until);
+        }
     }
 
-    /** @param tool Tidemark's name and version, stored with each mark */
-    public Expiry(RetentionPolicy policy, Compress compress, String tool, Clock clock, Mode mode) {
+    private Expiry(Repository repository, RootInfo info, RetentionPolicy policy, MarkWriter writer, RunMode mode) {
+        this.repository = repository;
+        this.info = info;
         this.policy = policy;
-        this.writer = new MarkWriter(compress, tool, clock);
-        this.mode = mode;
+        this.writer = writer;
+        this.deletion = new Deletion(repository, mode);
+        this.now = writer.clock().instant();
+        this.clock = new GraceClock(
+                now,
+                info.systems().stream()
+                        .flatMap(system -> system.backups().stream())
+                        .filter(Backup::isKept)
+                        .map(Backup::header)
+                        .filter(Objects::nonNull)
+                        .map(header -> header.stop().time())
+                        .toList());
+        this.over = clock.cautious().minus(policy.grace());
+    }
+
+    /** Returns what was decided and done. Objects that the store refuses to delete are counted; other errors of the store end the run. */
+    public static ExpiryReport run(Repository repository, RetentionPolicy policy, MarkWriter writer, RunMode mode) {
+        if (!policy.isSet()) {
+            return new ExpiryReport(
+                    repository.name(), mode.isDryRun(), List.of(), 0, 0, 0, 0, List.of(), List.of(), List.of(), 0);
+        }
+        RootInfo info = RootInfo.of(repository);
+        List<KnownTimeline> timelines = await(new KnownTimelines(repository).of(info));
+        return new Expiry(repository, info, policy, writer, mode)
+                .run(timelines, await(new KnownTimelines(repository).lines(info, timelines)));
+    }
+
+    /** @param lines see {@link KnownTimelines#lines} */
+    private ExpiryReport run(List<KnownTimeline> timelines, List<KnownTimeline> lines) {
+        info.systems().forEach(this::sortBackups);
+        RetentionDecision decision =
+                policy.decide(complete.values().stream().map(Found::dated).toList(), timelines, lines, now);
+        Map<Inventory, Sweep> sweeps = new LinkedHashMap<>();
+        for (Inventory system : info.systems()) {
+            Sweep sweep = new Sweep(repository, system, deletion, over);
+            sweep.giveUpInterrupted(writer, clock.cautious());
+            sweeps.put(system, sweep);
+        }
+        Map<KnownTimeline, Optional<DatedBackup>> newestOfLines = new HashMap<>();
+        lines.forEach(line -> newestOfLines.put(line, newestWhole(decision, line::isReachedFrom)));
+        Optional<DatedBackup> newest = newestWhole(decision, any -> true);
+        for (RetentionDecision.Verdict verdict : decision.verdicts()) {
+            DatedBackup own = verdict.backup();
+            boolean replaced = isNewer(newest, own)
+                    && newestOfLines.entrySet().stream()
+                            .allMatch(line -> !line.getKey().isReachedFrom(own) || isNewer(line.getValue(), own));
+            outcomes.add(judge(found(own.label()), verdict, replaced));
+        }
+        WalExpiry wal = new WalExpiry(repository, writer, deletion, policy.grace(), clock);
+        sweeps.forEach((system, sweep) -> {
+            if (newest.isEmpty() || unreadable.contains(system.system())) {
+                return;
+            }
+            sweep.delete(labels(system, Fate.REMOVED));
+            if (guarded.contains(system.system())) {
+                wal.leave(system, "backups stay that no rule keeps");
+            } else {
+                wal.expire(
+                        system,
+                        decision,
+                        labels(system, Fate.EXPIRED).stream()
+                                .map(label -> found(label).header)
+                                .toList(),
+                        sweep.running());
+            }
+        });
+        return new ExpiryReport(
+                repository.name(),
+                isDryRun(),
+                outcomes,
+                wal.expiredSegments(),
+                deletion.objects(),
+                deletion.bytes(),
+                wal.deletedSegments(),
+                wal.left(),
+                problems.named(),
+                deletion.refused().named(),
+                deletion.refused().count());
+    }
+
+    private void sortBackups(Inventory system) {
+        for (Backup backup : system.backups()) {
+            Header header = backup.header();
+            if (backup.state() == State.UNREADABLE) {
+                unreadable.add(system.system());
+                problem(
+                        "system " + system.system(),
+                        "what backup " + backup.label() + " needs is not known: " + backup.problem());
+            } else if (backup.state() == State.COMPLETE && header != null) {
+                complete.put(backup.label(), new Found(system, backup, header));
+            }
+        }
+    }
+
+    private void problem(String what, String why) {
+        if (!problems.named().contains(what + ": " + why)) {
+            problems.add(what, why);
+        }
+    }
+
+    private Found found(BackupLabel label) {
+        return Objects.requireNonNull(complete.get(label));
+    }
+
+    private List<BackupLabel> labels(Inventory system, Fate fate) {
+        return outcomes.stream()
+                .filter(outcome -> outcome.fate() == fate && outcome.system().equals(system.system()))
+                .map(Outcome::label)
+                .toList();
+    }
+
+    /** Returns the newest backup that is kept and has everything that it needs. Only older backups may be removed. */
+    private Optional<DatedBackup> newestWhole(RetentionDecision decision, Predicate<DatedBackup> among) {
+        List<DatedBackup> newestFirst = decision.verdicts().stream()
+                .filter(RetentionDecision.Verdict::kept)
+                .map(RetentionDecision.Verdict::backup)
+                .filter(among)
+                .sorted(Comparator.comparing(DatedBackup::stopped).reversed())
+                .toList();
+        for (DatedBackup backup : newestFirst) {
+            Optional<String> fault = fault(found(backup.label()));
+            if (fault.isEmpty()) {
+                return Optional.of(backup);
+            }
+            problem("what is older than backup " + backup.label(), "that backup " + fault.get());
+        }
+        return Optional.empty();
+    }
+
+    /** Returns why a backup cannot replace an older one. Pages that are damaged in it may be intact in the older one. */
+    private Optional<String> fault(Found found) {
+        long badBlocks = await(
+                        repository.objects().facts(ObjectNames.manifest(found.system.system(), found.backup.label())))
+                .whole("badBlocks")
+                .orElse(0);
+        return badBlocks > 0
+                ? Optional.of("has " + badBlocks + " damaged blocks")
+                : awaitOptional(new BackupClosure(repository, found.system, found.backup)
+                                .missing()
+                                .take(1)
+                                .next())
+                        .map(missing -> "lacks " + missing);
+    }
+
+    private static boolean isNewer(Optional<DatedBackup> backup, DatedBackup than) {
+        return backup.isPresent() && backup.get().stopped().isAfter(than.stopped());
+    }
+
+    /** @param replaced whether each line of history that the backup leads to has a newer backup with all that it needs */
+    private Outcome judge(Found found, RetentionDecision.Verdict verdict, boolean replaced) {
+        Tombstone tombstone = found.backup.expiring();
+        List<String> reasons = verdict.reasons();
+        if (verdict.kept()) {
+            return tombstone == null
+                    ? found.is(Fate.KEPT, reasons, null)
+                    : decide(found, tombstone, Verdict.UNDO, reasons);
+        }
+        boolean isUnknown = unreadable.contains(found.system.system());
+        if (isUnknown || !replaced) {
+            guarded.add(found.system.system());
+            return found.is(
+                    Fate.KEPT,
+                    List.of(
+                            isUnknown
+                                    ? "the manifest of another backup does not open"
+                                    : "no newer backup has all that it needs"),
+                    null);
+        }
+        if (tombstone != null) {
+            boolean waits = tombstone.until().isAfter(tombstone.marked()) && !clock.isOver(tombstone.until());
+            return waits ? found.is(Fate.EXPIRED, reasons, tombstone.until()) : remove(found, tombstone, reasons);
+        }
+        Tombstone fresh = isDryRun()
+                ? new Tombstone(found.backup.label(), 1, now, now.plus(policy.grace()), "")
+                : removal(found).mark(policy.grace(), reasons.get(0)).tombstone();
+        if (fresh == null) {
+            return found.is(Fate.KEPT, List.of("it is held"), null);
+        }
+        return policy.grace().isZero() ? remove(found, fresh, reasons) : found.is(Fate.EXPIRED, reasons, fresh.until());
     }
 
     /**
-     * @return what was decided and done. Objects that the store refuses to delete are counted; other errors of the store end
-     *     the run
+     * Decides the removal of a marked backup. A running backup may want to build on this one. It puts its intent first and then looks for a
+     * mark; here the mark exists before intents are listed. So at least one of the two sees the other.
      */
-    public Mono<ExpiryReport> run(Repository repository) {
-        return Mono.defer(() -> {
-            ExpiryCount count = new ExpiryCount();
-            Mono<Void> work = !policy.isSet()
-                    ? Mono.empty()
-                    : sequential(() -> RootInfo.of(repository))
-                            .zipWhen(info -> new KnownTimelines(repository).of(info))
-                            .flatMap(found -> new KnownTimelines(repository)
-                                    .lines(found.getT1(), found.getT2())
-                                    .flatMap(new ExpiryRun(
-                                            repository,
-                                            found.getT1(),
-                                            found.getT2(),
-                                            policy,
-                                            writer,
-                                            new Deletion(repository, mode, count))::run));
-            return work.then(Mono.fromSupplier(() -> count.report(repository.name())));
-        });
+    private Outcome remove(Found found, Tombstone tombstone, List<String> reasons) {
+        var runningAndHeld = await(UnfinishedBackups.of(repository.objects(), found.system.system(), over)
+                .zipWith(removal(found).isHeld()));
+        if (runningAndHeld.getT2()) {
+            return decide(found, tombstone, Verdict.UNDO, List.of("it is held"));
+        }
+        BackupLabel user = runningAndHeld.getT1().userOf(found.backup.label());
+        return user == null
+                ? decide(found, tombstone, Verdict.REMOVE, reasons)
+                : found.is(
+                        Fate.EXPIRED, List.of("backup " + user + " is running and may build on it"), tombstone.until());
+    }
+
+    /** Another process may have decided first, and then its decision counts. */
+    private Outcome decide(Found found, Tombstone tombstone, Verdict wanted, List<String> reasons) {
+        Verdict decided = isDryRun() ? wanted : removal(found).decide(tombstone.round(), wanted);
+        Fate undone = wanted == Verdict.UNDO ? Fate.BROUGHT_BACK : Fate.KEPT;
+        return found.is(decided == Verdict.REMOVE ? Fate.REMOVED : undone, reasons, null);
+    }
+
+    private BackupRemoval removal(Found found) {
+        return new BackupRemoval(repository, found.system.system(), found.backup.label(), writer);
+    }
+
+    private boolean isDryRun() {
+        return deletion.mode().isDryRun();
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param deletedSegments how many WAL segments were among them
  * @param left what this run did not look at, with the reason; not an error
  * @param problems damage because of which things were not removed
- * @param refused objects that the store refused to delete: the first {@value #MOST_NAMED}
+ * @param refused objects that the store refused to delete: the first thousand
  * @param refusedCount how many such objects there are
  */
 public record ExpiryReport(
         String repository,
+        boolean dryRun,
         List<Outcome> backups,
         long expiredSegments,
         long deletedObjects,
@@ -30,7 +32,6 @@ public record ExpiryReport(
         List<String> problems,
         List<String> refused,
         long refusedCount) {
-    public static final int MOST_NAMED = 1000;
 
     public ExpiryReport {
         backups = List.copyOf(backups);
@@ -50,7 +51,7 @@ public record ExpiryReport(
             SystemIdentifier system,
             Fate fate,
             List<String> reasons,
-            @Nullable Instant until) {
+            @Json.IfPresent @Nullable Instant until) {
         public Outcome {
             reasons = List.copyOf(reasons);
         }

@@ -1,80 +1,109 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.sinks.StoredObject;
+import io.tidemark.pipeline.maintenance.change.Deletion;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * Deletes what removed backups have left and no other backup needs: first the manifest, then the packs, and the intents last.
- */
+/** Gives up the backups of one system that were interrupted long ago, and deletes what they and the removed backups have left. */
 final class Sweep {
+    private static final Node UNKNOWN = new Node("unknown");
+
     private final Repository repository;
     private final Inventory system;
     private final Deletion deletion;
+    private final Instant over;
 
-    Sweep(Repository repository, Inventory system, Deletion deletion) {
+    /** Backups that are given up, now or earlier, and still have packs. */
+    private final List<BackupLabel> givenUp = new ArrayList<>();
+
+    /** @param over a backup whose deadline was before this time counts as interrupted */
+    Sweep(Repository repository, Inventory system, Deletion deletion, Instant over) {
         this.repository = repository;
         this.system = system;
         this.deletion = deletion;
+        this.over = over;
+    }
+
+    /** @param passed a backup that keeps all WAL gets no grace period: it counts as interrupted if its deadline was before this time */
+    void giveUpInterrupted(MarkWriter writer, Instant passed) {
+        for (Backup backup : system.backups()) {
+            BackupLabel label = backup.label();
+            if (backup.state() == State.ABANDONED && backup.packs() > 0) {
+                givenUp.add(label);
+            } else if (backup.state() == State.UNFINISHED) {
+                Optional<Intent> intent =
+                        await(UnfinishedBackups.lastIntent(repository.objects(), system.system(), label));
+                UnfinishedBackups.Live live = new UnfinishedBackups.Live(label, intent.orElse(null));
+                if (live.isOver(live.needsAllWal() ? passed : over)
+                        && (deletion.mode().isDryRun()
+                                || writer.giveUp(
+                                        repository,
+                                        system.system(),
+                                        label,
+                                        intent.map(Intent::node).orElse(UNKNOWN)))) {
+                    givenUp.add(label);
+                }
+            }
+        }
+    }
+
+    /** Lists the running backups anew when it is subscribed. */
+    Mono<UnfinishedBackups> running() {
+        return UnfinishedBackups.of(repository.objects(), system.system(), over).map(live -> live.without(givenUp));
     }
 
     /**
+     * Deletes what no other backup needs: first the manifest, then the packs, and the intents last. The manifest of a backup that was given
+     * up stays, because it records that.
+     *
      * @param removedNow backups that this run removes, in addition to those that earlier runs removed
-     * @param givenUp interrupted backups. Their manifests stay, because they record that the backup was given up
-     * @param over see {@link UnfinishedBackups}
      */
-    Mono<Void> run(List<BackupLabel> removedNow, List<BackupLabel> givenUp, Instant over) {
+    void delete(List<BackupLabel> removedNow) {
         Set<BackupLabel> removed = new TreeSet<>(removedNow);
         system.backups().stream()
                 .filter(backup -> backup.state() == State.REMOVED)
                 .map(Backup::label)
                 .forEach(removed::add);
         if (removed.isEmpty() && givenUp.isEmpty()) {
-            return Mono.empty();
+            return;
         }
-        SystemIdentifier id = system.system();
         // List running backups before manifests. A backup that ends in between is then seen at least once.
-        return UnfinishedBackups.of(repository.objects(), id, over)
-                .flatMap(live -> NeededPacks.of(repository, id, live, removed))
-                .flatMap(needed -> Flux.fromIterable(removed)
-                        .transform(inTurn(label -> manifest(label).then(swept(label, needed)), 1))
-                        .thenMany(Flux.fromIterable(givenUp))
-                        .transform(inTurn(label -> swept(label, needed), 1))
-                        .then());
+        UnfinishedBackups live = await(UnfinishedBackups.of(repository.objects(), system.system(), over));
+        NeededPacks needed = await(NeededPacks.of(repository, system.system(), live, removed));
+        for (BackupLabel label : removed) {
+            deletion.delete(repository
+                    .store()
+                    .stat(ObjectNames.manifest(system.system(), label))
+                    .flux());
+            deletePacksAndIntents(label, needed);
+        }
+        givenUp.forEach(label -> deletePacksAndIntents(label, needed));
     }
 
-    private Mono<Void> manifest(BackupLabel label) {
-        return deletion.of(repository
+    private void deletePacksAndIntents(BackupLabel label, NeededPacks needed) {
+        deletion.delete(repository
                 .store()
-                .stat(ObjectNames.manifest(system.system(), label))
-                .flux());
-    }
-
-    private Mono<Void> swept(BackupLabel label, NeededPacks needed) {
-        SystemIdentifier id = system.system();
-        Flux<StoredObject> packs =
-                repository.store().list(ObjectNames.packPrefix(id, label)).filter(object -> isUnneeded(object, needed));
-        return deletion.of(packs).then(deletion.of(repository.store().list(ObjectNames.intentPrefix(id, label))));
-    }
-
-    private static boolean isUnneeded(StoredObject object, NeededPacks needed) {
-        return ObjectNames.parse(object.name()).orElse(null) instanceof CatalogName.Pack pack
-                && !needed.has(pack.label(), pack.number());
+                .list(ObjectNames.packPrefix(system.system(), label))
+                .filter(object -> ObjectNames.parse(object.name()).orElse(null) instanceof CatalogName.Pack pack
+                        && !needed.has(pack.label(), pack.number())));
+        deletion.delete(repository.store().list(ObjectNames.intentPrefix(system.system(), label)));
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
@@ -7,7 +9,6 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Clock;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -38,19 +39,20 @@ public final class InitAdmission {
     }
 
     /** Fails if the repository has only objects of other systems, unless a new one may be admitted. */
-    Mono<Void> check(ObjectStore store) {
-        SystemIdentifier ours = system;
-        return ours == null || mode == Mode.ADMIT ? Mono.empty() : Systems.requireAdmitted(store, ours);
+    void check(ObjectStore store) {
+        if (system != null && mode == Mode.REFUSE) {
+            awaitDone(Systems.requireAdmitted(store, system));
+        }
     }
 
     /** Records in the repository that the system is admitted, if that was requested and is needed. */
-    Mono<Void> admit(Repository repository) {
-        SystemIdentifier ours = system;
-        if (ours == null || mode == Mode.REFUSE) {
-            return Mono.empty();
+    void admit(Repository repository) {
+        if (system != null && mode == Mode.ADMIT) {
+            try {
+                awaitDone(Systems.requireAdmitted(repository.store(), system));
+            } catch (IntegrityFailed isNew) {
+                awaitDone(Systems.admit(repository, system, clock.instant(), tool, cpu));
+            }
         }
-        return Systems.requireAdmitted(repository.store(), ours)
-                .onErrorResume(
-                        IntegrityFailed.class, isNew -> Systems.admit(repository, ours, clock.instant(), tool, cpu));
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.init;
 
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.List;
 
@@ -18,7 +19,7 @@ public record InitReport(
         String root,
         int generation,
         Instant created,
-        List<Recipient> recipients,
+        @Json.Hidden List<Recipient> recipients,
         List<Made> repositories) {
     public InitReport {
         recipients = List.copyOf(recipients);
@@ -35,14 +36,6 @@ public record InitReport(
         /** It completed an interrupted run, or added a missing generation. */
         COMPLETED,
         /** Everything was there already. */
-        PRESENT;
-
-        public String word() {
-            return switch (this) {
-                case CREATED -> "created";
-                case COMPLETED -> "completed";
-                case PRESENT -> "present";
-            };
-        }
+        PRESENT
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.keyset.Generation;
@@ -39,17 +40,15 @@ record InitRoot(
         OBJECTS
     }
 
-    static Mono<InitRoot> look(InitTarget target) {
-        return target.store().flatMap(store -> look(target, store));
+    InitRoot lookAgain() {
+        return look(target, store);
     }
 
-    Mono<InitRoot> lookAgain() {
-        return Mono.defer(() -> look(target, store));
-    }
-
-    private static Mono<InitRoot> look(InitTarget target, ObjectStore store) {
-        return Mono.zip(markerIfAny(store), claimIfAny(store), contents(store))
-                .map(found -> new InitRoot(target, store, found.getT1().marker, found.getT2().claimed, found.getT3()));
+    static InitRoot look(InitTarget target, ObjectStore store) {
+        Mono<RepositoryMarker> marker = store.stat(ObjectNames.MARKER).flatMap(there -> RepositoryAccess.marker(store));
+        var found = await(Mono.zip(marker.singleOptional(), claim(store).singleOptional(), contents(store)));
+        return new InitRoot(
+                target, store, found.getT1().orElse(null), found.getT2().orElse(null), found.getT3());
     }
 
     /** Returns whether there is a keyset to open. A marker requires one, and a generation without a marker may be one. */
@@ -91,13 +90,7 @@ record InitRoot(
         return "repository \"" + target.name() + "\" (" + store.location() + ")";
     }
 
-    private static Mono<MaybeMarker> markerIfAny(ObjectStore store) {
-        return store.stat(ObjectNames.MARKER)
-                .flatMap(there -> RepositoryAccess.marker(store).map(MaybeMarker::new))
-                .defaultIfEmpty(new MaybeMarker(null));
-    }
-
-    private static Mono<MaybeClaim> claimIfAny(ObjectStore store) {
+    private static Mono<String> claim(ObjectStore store) {
         return store.list(ObjectNames.KEYS)
                 .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
                 .ofType(CatalogName.KeysetGeneration.class)
@@ -110,9 +103,7 @@ record InitRoot(
                                 // reports it.
                                 .onErrorResume(RuntimeException.class, unreadable -> Mono.empty()),
                         1))
-                .next()
-                .map(MaybeClaim::new)
-                .defaultIfEmpty(new MaybeClaim(null));
+                .next();
     }
 
     private static Mono<Contents> contents(ObjectStore store) {
@@ -124,8 +115,4 @@ record InitRoot(
                 .switchIfEmpty(store.list("").next().map(any -> Contents.KEYS_ONLY))
                 .defaultIfEmpty(Contents.NOTHING);
     }
-
-    private record MaybeMarker(@Nullable RepositoryMarker marker) {}
-
-    private record MaybeClaim(@Nullable String claimed) {}
 }

@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.maintenance.init;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -19,6 +21,7 @@ import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.maintenance.init.InitReport.Made;
+import io.tidemark.sinks.ObjectStore;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
@@ -26,8 +29,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Creates a cluster's root in each of its repositories, or completes what an interrupted run left.
@@ -80,41 +81,52 @@ public final class Initialise {
      * RefusedForSafety} (a root that is not empty), {@link IntegrityFailed} (repositories of different clusters, or a
      * generation of another cluster), and with errors of stores and keys. Another run continues from there.
      */
-    public Mono<InitReport> run(List<InitTarget> targets, RecoveryKey recoveryKey) {
-        return Flux.fromIterable(targets)
-                .transform(inTurn(InitRoot::look, 1))
-                .transform(inTurn(root -> admission.check(root.store()).thenReturn(root), 1))
-                .collectList()
-                .flatMap(roots -> Mono.usingWhen(
-                        keyset(roots, recoveryKey),
-                        source -> Flux.fromIterable(roots)
-                                .transform(inTurn(root -> complete(root, source), 1))
-                                .collectList()
-                                .map(made -> report(source, made)),
-                        source -> Mono.fromRunnable(source::close)));
+    public InitReport run(List<InitTarget> targets, RecoveryKey recoveryKey) {
+        List<InitRoot> roots = new ArrayList<>();
+        for (InitTarget target : targets) {
+            ObjectStore store = await(target.store());
+            roots.add(InitRoot.look(target, store));
+            admission.check(store);
+        }
+        try (InitSource source =
+                roots.stream().anyMatch(InitRoot::hasKeyset) ? highest(roots) : create(roots, recoveryKey)) {
+            List<Made> made = roots.stream().map(root -> complete(root, source)).toList();
+            Generation generation = source.opened().generation();
+            return new InitReport(
+                    cluster,
+                    source.uuid(),
+                    source.rootHex(),
+                    generation.number(),
+                    generation.created(),
+                    generation.recipients(),
+                    made);
+        }
     }
 
-    /** Returns the cluster's keyset: the highest generation in any repository, or a new one in the first repository. */
-    private Mono<InitSource> keyset(List<InitRoot> roots, RecoveryKey recoveryKey) {
-        if (roots.stream().noneMatch(InitRoot::hasKeyset)) {
-            return Mono.defer(() -> create(roots, recoveryKey));
-        }
-        // If the keyset of one repository does not open, another one may provide it. A fault that remains is reported
-        // at the end.
+    /** Opens the highest generation that any repository has. */
+    private InitSource highest(List<InitRoot> roots) {
+        List<InitSource> opened = new ArrayList<>();
         List<TidemarkException> failures = new ArrayList<>();
-        return Flux.fromIterable(roots)
-                .filter(InitRoot::hasKeyset)
-                .transform(inTurn(
-                        root -> access.open(root.store(), root.assumedMarker())
-                                .map(opened -> new InitSource(root, opened))
-                                .onErrorResume(TidemarkException.class, failure -> {
-                                    failures.add(failure);
-                                    return Mono.empty();
-                                }),
-                        1))
-                .reduce(Initialise::higher)
-                .doOnNext(source -> requireSameCluster(roots, source))
-                .switchIfEmpty(Mono.defer(() -> Mono.error(failures.get(0))));
+        try {
+            for (InitRoot root : roots.stream().filter(InitRoot::hasKeyset).toList()) {
+                try {
+                    opened.add(open(root));
+                } catch (TidemarkException failure) {
+                    // Another repository may provide the keyset. A fault that remains is reported at the end.
+                    failures.add(failure);
+                }
+            }
+            InitSource highest = opened.stream().reduce(Initialise::higher).orElseThrow(() -> failures.get(0));
+            requireSameCluster(roots, highest);
+            opened.remove(highest);
+            return highest;
+        } finally {
+            opened.forEach(InitSource::close);
+        }
+    }
+
+    private InitSource open(InitRoot root) {
+        return new InitSource(root, await(access.open(root.store(), root.assumedMarker())));
     }
 
     private static void requireSameCluster(List<InitRoot> roots, InitSource source) {
@@ -122,7 +134,6 @@ public final class Initialise {
             if (!root.hasKeyset()) {
                 root.requireEmpty();
             } else if (!root.assumedMarker().cluster().equals(source.uuid())) {
-                source.close();
                 throw new IntegrityFailed(
                         root.describe() + " belongs to cluster "
                                 + root.assumedMarker().cluster() + ", "
@@ -134,20 +145,17 @@ public final class Initialise {
 
     private static InitSource higher(InitSource one, InitSource other) {
         if (!one.uuid().equals(other.uuid()) || !one.rootHex().equals(other.rootHex())) {
-            one.close();
-            other.close();
+
             throw new IntegrityFailed(
                     one.root().describe() + " and " + other.root().describe() + " belong to different clusters: uuid "
                             + one.uuid() + ", root " + one.rootHex() + " and uuid " + other.uuid() + ", root "
                             + other.rootHex(),
                     DIFFERENT);
         }
-        InitSource chosen = other.number() > one.number() ? other : one;
-        (chosen == one ? other : one).close();
-        return chosen;
+        return other.number() > one.number() ? other : one;
     }
 
-    private Mono<InitSource> create(List<InitRoot> roots, RecoveryKey recoveryKey) {
+    private InitSource create(List<InitRoot> roots, RecoveryKey recoveryKey) {
         requireRecipients(recoveryKey);
         for (InitRoot root : roots) {
             root.requireEmpty();
@@ -160,15 +168,12 @@ public final class Initialise {
         }
         InitRoot first = roots.get(0);
         String uuid = uuid(random);
-        return Mono.using(
-                SealingKeyset::create,
-                keyset -> maker.make(keyset, uuid, 1)
-                        .flatMap(generation -> GenerationStore.put(first.store(), 1, generation.toJson()))
-                        // Another run may have put its keyset first. Whichever is there now is the cluster's, if we
-                        // can open it.
-                        .then(first.lookAgain())
-                        .flatMap(now -> access.open(now.store(), now.assumedMarker())
-                                .map(opened -> new InitSource(now, opened))));
+        try (SealingKeyset keyset = SealingKeyset.create()) {
+            awaitDone(GenerationStore.put(
+                    first.store(), 1, await(maker.make(keyset, uuid, 1)).toJson()));
+        }
+        // Another run may have put its keyset first. Whichever is there now is the cluster's, if we can open it.
+        return open(first.lookAgain());
     }
 
     private void requireRecipients(RecoveryKey recoveryKey) {
@@ -187,52 +192,25 @@ public final class Initialise {
     }
 
     /** Copies missing generations and writes the marker. Then it opens the repository as later commands do. */
-    private Mono<Made> complete(InitRoot root, InitSource source) {
-        return copyGenerations(root, source)
-                .flatMap(copied -> marker(root, source)
-                        .flatMap(marker -> Mono.usingWhen(
-                                repositories.open(
-                                        root.target().name(), root.target().requirement(), root.store()),
-                                opened -> admission
-                                        .admit(opened)
-                                        .then(Mono.fromSupplier(() -> new Made(
-                                                root.target().name(),
-                                                root.store().location(),
-                                                marker.repository(),
-                                                root.outcome(copied)))),
-                                opened -> Mono.fromRunnable(opened::close))));
-    }
-
-    private Mono<Long> copyGenerations(InitRoot root, InitSource source) {
-        return root.target().name().equals(source.root().target().name())
-                ? Mono.just(0L)
-                : new GenerationCopy(
+    private Made complete(InitRoot root, InitSource source) {
+        String name = root.target().name();
+        long copied = name.equals(source.root().target().name())
+                ? 0
+                : await(new GenerationCopy(
                                 access, source.root().store(), source.root().assumedMarker())
                         .run(root.store(), source.number())
-                        .count();
-    }
-
-    private Mono<RepositoryMarker> marker(InitRoot root, InitSource source) {
-        if (root.marker() != null) {
-            return Mono.just(root.marker());
+                        .count());
+        RepositoryMarker marker = root.marker();
+        if (marker == null) {
+            RepositoryMarker ours = RepositoryMarker.of(
+                    source.uuid(), repositoryId(random), clock.instant().truncatedTo(ChronoUnit.MICROS));
+            awaitDone(GenerationStore.put(root.store(), ObjectNames.MARKER, ours.toJson(), RepositoryMarker.MAX_BYTES));
+            marker = root.lookAgain().assumedMarker();
         }
-        RepositoryMarker ours = RepositoryMarker.of(
-                source.uuid(), repositoryId(random), clock.instant().truncatedTo(ChronoUnit.MICROS));
-        return GenerationStore.put(root.store(), ObjectNames.MARKER, ours.toJson(), RepositoryMarker.MAX_BYTES)
-                .then(root.lookAgain())
-                .map(InitRoot::assumedMarker);
-    }
-
-    private InitReport report(InitSource source, List<Made> made) {
-        Generation generation = source.opened().generation();
-        return new InitReport(
-                cluster,
-                source.uuid(),
-                source.rootHex(),
-                generation.number(),
-                generation.created(),
-                generation.recipients(),
-                made);
+        try (Repository opened = await(repositories.open(name, root.target().requirement(), root.store()))) {
+            admission.admit(opened);
+        }
+        return new Made(name, root.store().location(), marker.repository(), root.outcome(copied));
     }
 
     private static String uuid(SecureRandom random) {
@@ -248,7 +226,7 @@ public final class Initialise {
     }
 
     /** The repository that provides the keyset for the others, with the opened keyset. */
-    record InitSource(InitRoot root, OpenedKeyset opened) {
+    record InitSource(InitRoot root, OpenedKeyset opened) implements AutoCloseable {
         String uuid() {
             return opened.generation().cluster();
         }
@@ -261,7 +239,8 @@ public final class Initialise {
             return opened.generation().number();
         }
 
-        void close() {
+        @Override
+        public void close() {
             opened.close();
         }
     }

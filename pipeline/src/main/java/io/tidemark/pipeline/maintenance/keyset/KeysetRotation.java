@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecipientKind;
@@ -19,13 +20,12 @@ import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.OpenedKeyset;
 import io.tidemark.pipeline.keys.RecipientChoice;
 import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport.Outcome;
 import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Adds a new sealing key to the cluster's keyset, or makes the same keys available to other recipients. Both create a new
@@ -54,16 +54,16 @@ public final class KeysetRotation {
      * @return fails with {@link UsageError} (recipients), {@link Busy} (other runs won several times), {@link StoreFailed} (a
      *     required repository did not get the generation: run the command again), and with errors of keys and stores
      */
-    public Mono<RotationReport> run(List<KeyRoot> roots, Initialise.RecoveryKey recoveryKey) {
-        return make(roots, new Order(Keys.ONE_MORE, recoveryKey));
+    public RotationReport run(List<KeyRoot> roots, Initialise.RecoveryKey recoveryKey) {
+        return make(roots, Keys.ONE_MORE, recoveryKey);
     }
 
     /**
      * Makes the same keys available to the configured recipients, and to nobody else. If that is so already, no generation is
      * made. Otherwise like {@link #run}.
      */
-    public Mono<RotationReport> changeRecipients(List<KeyRoot> roots, Initialise.RecoveryKey recoveryKey) {
-        return make(roots, new Order(Keys.THE_SAME, recoveryKey));
+    public RotationReport changeRecipients(List<KeyRoot> roots, Initialise.RecoveryKey recoveryKey) {
+        return make(roots, Keys.THE_SAME, recoveryKey);
     }
 
     /** Which keys the new generation contains. */
@@ -72,146 +72,103 @@ public final class KeysetRotation {
         THE_SAME
     }
 
-    private record Order(Keys keys, Initialise.RecoveryKey recoveryKey) {}
-
-    private Mono<RotationReport> make(List<KeyRoot> roots, Order order) {
+    private RotationReport make(List<KeyRoot> roots, Keys keys, Initialise.RecoveryKey recoveryKey) {
         KeyRoot deciding = roots.stream()
                 .filter(root -> root.requirement() == Requirement.REQUIRED)
                 .findFirst()
                 .orElse(roots.get(0));
-        List<KeyRoot> others = roots.stream().filter(root -> root != deciding).toList();
-        return deciding.marker().flatMap(marker -> attempt(new Deciding(deciding, marker, others), order, 1));
+        List<KeyRoot> others =
+                roots.stream().filter(root -> !root.equals(deciding)).toList();
+        RepositoryMarker marker = deciding.marker();
+        for (int attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
+            try (OpenedKeyset opened = await(access.open(deciding.store(), marker))) {
+                Generation there = opened.generation();
+                Spread spread = spread(deciding, marker, others, there.number());
+                // An earlier, interrupted run may have made what this one should make, or nothing has to change.
+                if (keys == Keys.ONE_MORE ? attempt == 1 && spread.copied() > 0 : hasConfiguredRecipients(there)) {
+                    return report(
+                            spread.copied() > 0 ? Outcome.COMPLETED : Outcome.UNCHANGED,
+                            there,
+                            opened.keyset(),
+                            spread);
+                }
+                requireRecipients(there, recoveryKey);
+                // This fails if this node has already used a higher generation here: the repository was then rolled
+                // back.
+                opened.sealing();
+                try (SealingKeyset keyset = keys == Keys.ONE_MORE
+                        ? opened.keyset().withNewPrimary()
+                        : SealingKeyset.parse(opened.keyset().json())) {
+                    Generation made =
+                            await(maker.make(keyset, marker.cluster(), free(deciding, others, there.number())));
+                    if (await(GenerationStore.put(deciding.store(), made.number(), made.toJson()))
+                            != GenerationStore.Outcome.TAKEN) {
+                        return report(
+                                keys == Keys.ONE_MORE ? Outcome.ROTATED : Outcome.READDRESSED,
+                                made,
+                                keyset,
+                                spread(deciding, marker, others, made.number()));
+                    }
+                }
+            }
+        }
+        throw new Busy("other rotations of this cluster won " + MOST_ATTEMPTS + " times in a row");
     }
 
-    private Mono<RotationReport> attempt(Deciding deciding, Order order, int attempt) {
-        return Mono.usingWhen(
-                access.open(deciding.root().store(), deciding.marker()),
-                opened -> spread(deciding, opened.generation().number())
-                        .flatMap(spread -> isDone(order, opened.generation(), spread, attempt)
-                                .flatMap(done -> done
-                                        ? Mono.just(report(
-                                                spread.copied() > 0
-                                                        ? RotationReport.Outcome.COMPLETED
-                                                        : RotationReport.Outcome.UNCHANGED,
-                                                opened.generation(),
-                                                opened.keyset(),
-                                                spread))
-                                        : next(deciding, opened, order, attempt))),
-                opened -> Mono.fromRunnable(opened::close));
-    }
-
-    /**
-     * Returns whether the existing generation already is what this run should make: an earlier, interrupted run has made it, or
-     * nothing has to change.
-     */
-    private Mono<Boolean> isDone(Order order, Generation there, Spread spread, int attempt) {
-        return switch (order.keys()) {
-            case ONE_MORE -> Mono.just(attempt == 1 && spread.copied() > 0);
-            case THE_SAME ->
-                new RecipientStandings(maker.recipients())
-                        .among(there.recipients())
-                        .map(standings -> standings.size() == there.recipients().size()
-                                && standings.stream()
-                                        .allMatch(one -> one.standing() == RecipientChoice.Standing.RECIPIENT));
-        };
-    }
-
-    private Mono<RotationReport> next(Deciding deciding, OpenedKeyset opened, Order order, int attempt) {
-        requireRecipients(opened.generation(), order.recoveryKey());
-        // This fails if this node has already used a higher generation here: the repository was then rolled back.
-        opened.sealing();
-        return Mono.using(
-                () -> switch (order.keys()) {
-                    case ONE_MORE -> opened.keyset().withNewPrimary();
-                    case THE_SAME -> SealingKeyset.parse(opened.keyset().json());
-                },
-                keyset -> free(deciding, opened.generation().number())
-                        .flatMap(number -> maker.make(keyset, deciding.marker().cluster(), number))
-                        .flatMap(made -> GenerationStore.put(deciding.root().store(), made.number(), made.toJson())
-                                .flatMap(outcome -> outcome == GenerationStore.Outcome.TAKEN
-                                        ? again(deciding, order, attempt)
-                                        : spread(deciding, made.number())
-                                                .map(spread -> report(
-                                                        switch (order.keys()) {
-                                                            case ONE_MORE -> RotationReport.Outcome.ROTATED;
-                                                            case THE_SAME -> RotationReport.Outcome.READDRESSED;
-                                                        },
-                                                        made,
-                                                        keyset,
-                                                        spread)))));
-    }
-
-    private Mono<RotationReport> again(Deciding deciding, Order order, int attempt) {
-        return attempt >= MOST_ATTEMPTS
-                ? Mono.error(new Busy("other rotations of this cluster won " + MOST_ATTEMPTS + " times in a row"))
-                : Mono.defer(() -> attempt(deciding, order, attempt + 1));
+    private boolean hasConfiguredRecipients(Generation generation) {
+        List<RecipientStanding> standings = RecipientStanding.of(maker.recipients(), generation.recipients());
+        return standings.size() == generation.recipients().size()
+                && standings.stream().allMatch(one -> one.standing() == RecipientChoice.Standing.RECIPIENT);
     }
 
     /**
      * Returns the lowest higher number that is free in all repositories. So a file that somebody put under a number does not
      * stop the rotation.
      */
-    private Mono<Integer> free(Deciding deciding, int above) {
-        return Flux.fromIterable(deciding.all())
-                .transform(inTurn(
-                        root -> access.numbers(root.store())
-                                .onErrorResume(
-                                        StoreException.class,
-                                        failure -> root == deciding.root() ? Mono.error(failure) : Mono.empty()),
-                        1))
-                .collect(HashSet<Integer>::new, Set::addAll)
-                .map(taken -> {
-                    for (int number = above + 1; number <= above + REACH; number++) {
-                        if (!taken.contains(number)) {
-                            return number;
-                        }
-                    }
-                    throw new IntegrityFailed(
-                            "no generation number from " + (above + 1) + " to " + (above + REACH) + " is free",
-                            "somebody has put files into keys/: `tidemark keys status` lists them");
-                });
+    private int free(KeyRoot deciding, List<KeyRoot> others, int above) {
+        Set<Integer> taken = new HashSet<>(await(access.numbers(deciding.store())));
+        others.forEach(root -> awaitOptional(access.numbers(root.store()).onErrorComplete(StoreException.class))
+                .ifPresent(taken::addAll));
+        for (int number = above + 1; number <= above + REACH; number++) {
+            if (!taken.contains(number)) {
+                return number;
+            }
+        }
+        throw new IntegrityFailed(
+                "no generation number from " + (above + 1) + " to " + (above + REACH) + " is free",
+                "somebody has put files into keys/: `tidemark keys status` lists them");
     }
 
     /**
      * Copies all generations up to {@code last} to the other repositories. If an optional repository cannot be reached, it is
      * reported as behind.
      */
-    private Mono<Spread> spread(Deciding deciding, int last) {
-        GenerationCopy copy = new GenerationCopy(access, deciding.root().store(), deciding.marker());
+    private Spread spread(KeyRoot deciding, RepositoryMarker marker, List<KeyRoot> others, int last) {
+        GenerationCopy copy = new GenerationCopy(access, deciding.store(), marker);
         List<RotationReport.Behind> behind = new ArrayList<>();
-        return Flux.fromIterable(deciding.others())
-                .transform(inTurn(
-                        root -> requireSameCluster(deciding, root)
-                                .thenMany(copy.run(root.store(), last))
-                                .count()
-                                .onErrorResume(failure -> root.requirement() == Requirement.OPTIONAL, failure -> {
-                                    behind.add(new RotationReport.Behind(
-                                            root.name(), String.valueOf(failure.getMessage())));
-                                    return Mono.just(0L);
-                                })
-                                .onErrorMap(failure -> unreached(root, last, failure)),
-                        1))
-                .reduce(0L, Long::sum)
-                .map(copied -> new Spread(copied, behind));
-    }
-
-    private static Mono<Void> requireSameCluster(Deciding deciding, KeyRoot root) {
-        return root.marker()
-                .flatMap(marker -> marker.cluster().equals(deciding.marker().cluster())
-                        ? Mono.empty()
-                        : Mono.error(new IntegrityFailed(root.describe() + " belongs to cluster " + marker.cluster()
-                                + ", " + deciding.root().describe() + " to "
-                                + deciding.marker().cluster())));
-    }
-
-    private static Throwable unreached(KeyRoot root, int last, Throwable failure) {
-        if (failure instanceof TidemarkException) {
-            return failure;
+        long copied = 0;
+        for (KeyRoot root : others) {
+            try {
+                String cluster = root.marker().cluster();
+                if (!cluster.equals(marker.cluster())) {
+                    throw new IntegrityFailed(root.describe() + " belongs to cluster " + cluster + ", "
+                            + deciding.describe() + " to " + marker.cluster());
+                }
+                copied += await(copy.run(root.store(), last).count());
+            } catch (RuntimeException failure) {
+                if (root.requirement() != Requirement.OPTIONAL) {
+                    throw failure instanceof TidemarkException
+                            ? failure
+                            : new StoreFailed(
+                                    root.describe() + " has not got keyset generation " + last + ": "
+                                            + failure.getMessage(),
+                                    "run the command again when it can be reached: it completes what this one began",
+                                    failure);
+                }
+                behind.add(new RotationReport.Behind(root.name(), String.valueOf(failure.getMessage())));
+            }
         }
-        return new StoreFailed(
-                root.describe() + " has not got keyset generation " + last + ": " + failure.getMessage(),
-                "run the command again when it can be reached: it completes what this one began",
-                failure);
+        return new Spread(copied, behind);
     }
 
     private void requireRecipients(Generation before, Initialise.RecoveryKey recoveryKey) {
@@ -231,18 +188,9 @@ public final class KeysetRotation {
         }
     }
 
-    private static RotationReport report(
-            RotationReport.Outcome outcome, Generation generation, SealingKeyset keyset, Spread spread) {
+    private static RotationReport report(Outcome outcome, Generation generation, SealingKeyset keyset, Spread spread) {
         return new RotationReport(
                 outcome, generation.number(), keyset.newestFirst().size(), generation.recipients(), spread.behind());
-    }
-
-    private record Deciding(KeyRoot root, RepositoryMarker marker, List<KeyRoot> others) {
-        List<KeyRoot> all() {
-            List<KeyRoot> all = new ArrayList<>(others);
-            all.add(0, root);
-            return all;
-        }
     }
 
     private record Spread(long copied, List<RotationReport.Behind> behind) {}

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.keyset;
 
 import io.tidemark.crypto.keyset.Recipient;
+import io.tidemark.pipeline.json.Json;
 import java.util.List;
 
 /**
@@ -11,7 +12,11 @@ import java.util.List;
  * @param behind optional repositories that do not have the generation yet
  */
 public record RotationReport(
-        Outcome outcome, int generation, int keys, List<Recipient> recipients, List<Behind> behind) {
+        Outcome outcome,
+        int generation,
+        int keys,
+        @Json.Hidden List<Recipient> recipients,
+        List<Behind> behind) {
     public RotationReport {
         recipients = List.copyOf(recipients);
         behind = List.copyOf(behind);

@@ -1,31 +1,33 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.pipeline.archive.AsFoundConversion;
-import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.maintenance.change.Deletion;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.AsFoundObject;
-import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import reactor.core.publisher.Flux;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -38,94 +40,85 @@ public final class ConvertedWal {
     /** How many segments are compared at a time. Each comparison reads two segments, and they share the processor. */
     private static final int AT_ONCE = 2;
 
-    private final PrincipalKeys principals;
-    private final Compress compress;
-    private final String tool;
-    private final Clock clock;
-    private final EventLog events;
-    private final Repair.Mode mode;
+    private final Repository repository;
+    private final MarkWriter writer;
+    private final Deletion deletion;
+
+    // What was kept is summed up in two lines, because an outage of a key server can leave thousands of segments.
+    private final AtomicLong waiting = new AtomicLong();
+    private final Remarks unsure = new Remarks();
+
+    private ConvertedWal(Repository repository, MarkWriter writer, RunMode mode) {
+        this.repository = repository;
+        this.writer = writer;
+        this.deletion = new Deletion(repository, mode);
+    }
 
     /**
-     * @param principals asked only if a repository does not have the internal keys
-     * @param tool Tidemark's name and version, stored with each index object
+     * Returns what was done. Segments that cannot be opened now, or that differ, are kept and counted. So are objects that the store refuses
+     * to delete.
+     *
+     * @param principals asked only if the repository does not have the internal keys
      */
-    public ConvertedWal(
-            PrincipalKeys principals, Compress compress, String tool, Clock clock, EventLog events, Repair.Mode mode) {
+    public static RepairReport run(
+            Repository repository, PrincipalKeys principals, EventLog events, MarkWriter writer, RunMode mode) {
+        ConvertedWal run = new ConvertedWal(repository, writer, mode);
         // If a file of the key provider is missing on this host, its keys cannot be fetched. That must not stop the
         // work on other segments.
-        this.principals = principals.orNone();
-        this.compress = compress;
-        this.tool = tool;
-        this.clock = clock;
-        this.events = events;
-        this.mode = mode;
-    }
-
-    /**
-     * Returns what was done. Segments that cannot be opened now, or that differ, are kept and counted. So are objects that the
-     * store refuses to delete.
-     */
-    public Mono<RepairReport> run(Repository repository) {
-        return Mono.defer(() -> {
-            RepairCount count = new RepairCount();
-            Left left = new Left();
-            return Systems.of(repository.store())
-                    .transform(inTurn(system -> ofSystem(repository, system, count, left), 1))
-                    .then(Mono.fromSupplier(() -> {
-                        left.tell(count);
-                        return count.report(repository.name());
-                    }));
-        });
-    }
-
-    private Mono<Void> ofSystem(Repository repository, SystemIdentifier system, RepairCount count, Left left) {
-        return Mono.using(
-                () -> new AsFoundConversion(repository, system, principals, tool, compress, clock, events),
-                conversion -> AsFoundObject.of(repository, system)
+        PrincipalKeys available = principals.orNone();
+        for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
+            try (AsFoundConversion conversion = new AsFoundConversion(
+                    repository, system, available, writer.tool(), writer.compress(), writer.clock(), events)) {
+                awaitDone(AsFoundObject.of(repository, system)
                         .filter(AsFoundObject::normal)
-                        .flatMap(object -> one(repository, conversion, object, count, left), AT_ONCE)
-                        .then());
+                        .flatMap(object -> run.compare(conversion, object), AT_ONCE));
+            }
+        }
+        Remarks kept = new Remarks();
+        if (run.waiting.get() > 0) {
+            kept.add(
+                    run.waiting + " converted WAL segments as they were found",
+                    "they are removed a day after a repair has compared them with their normal form");
+        }
+        if (run.unsure.count() > 0) {
+            kept.add(
+                    run.unsure.count() + " WAL segments as they were found",
+                    "not compared, " + run.unsure.named().get(0));
+        }
+        return RepairReport.of(repository, run.deletion, List.of(), kept);
     }
 
-    private Mono<Void> one(
-            Repository repository, AsFoundConversion conversion, AsFoundObject object, RepairCount count, Left left) {
-        ObjectName note = ObjectNames.index("compared/" + object.stored().name());
-        return compared(repository, note)
+    private Mono<Void> compare(AsFoundConversion conversion, AsFoundObject object) {
+        ObjectName name = object.stored().name();
+        ObjectName note = ObjectNames.index("compared/" + name);
+        return compared(note)
                 .flatMap(at -> {
-                    boolean rested = at.filter(then -> !then.plus(REST).isAfter(clock.instant()))
+                    boolean rested = at.filter(then ->
+                                    !then.plus(REST).isAfter(writer.clock().instant()))
                             .isPresent();
-                    if (!rested && (at.isPresent() || mode == Repair.Mode.DRY_RUN)) {
-                        return Mono.fromRunnable(left::waits);
+                    if (!rested && (at.isPresent() || deletion.mode().isDryRun())) {
+                        return Mono.fromRunnable(waiting::incrementAndGet);
                     }
-                    return conversion
-                            .readBack(object.name())
-                            .map(normal ->
-                                    rested ? removed(repository, object, note, count) : noted(repository, note, left))
-                            .defaultIfEmpty(Mono.fromRunnable(
-                                    () -> left.unsure(object, "it has no sound normal form with the same content")))
-                            .flatMap(next -> next);
+                    return conversion.readBack(object.name()).hasElement().flatMap(same -> {
+                        if (!same) {
+                            return noted(unsure, name, "it has no sound normal form with the same content");
+                        }
+                        return rested ? deletion.deleting(object.stored(), List.of(note)) : putNote(note);
+                    });
                 })
-                .onErrorResume(ObjectMissing.class, missing -> unsureUnlessGone(repository, object, missing, left))
+                // If the segment itself is gone, another repair has removed it, and nothing is counted.
                 .onErrorResume(
-                        AccessRefused.class,
-                        why -> Mono.fromRunnable(
-                                () -> count.refused(object.stored().name().value(), why)))
-                .onErrorResume(
-                        ConvertedWal::saysNothing,
-                        why -> Mono.fromRunnable(() -> left.unsure(object, String.valueOf(why.getMessage()))));
+                        ObjectMissing.class,
+                        missing -> repository
+                                .store()
+                                .stat(name)
+                                .flatMap(there -> noted(unsure, name, missing.getMessage())))
+                .onErrorResume(AccessRefused.class, why -> noted(deletion.refused(), name, why.getMessage()))
+                .onErrorResume(ConvertedWal::saysNothing, why -> noted(unsure, name, why.getMessage()));
     }
 
-    /**
-     * Counts the segment as not compared, because an object that it needs is missing. If the segment itself is gone, another
-     * repair has removed it, and nothing is counted.
-     */
-    private static Mono<Void> unsureUnlessGone(
-            Repository repository, AsFoundObject object, ObjectMissing missing, Left left) {
-        return repository
-                .store()
-                .stat(object.stored().name())
-                .doOnNext(there -> left.unsure(object, String.valueOf(missing.getMessage())))
-                .then();
+    private static Mono<Void> noted(Remarks remarks, ObjectName name, @Nullable String why) {
+        return Mono.fromRunnable(() -> remarks.add(name, why));
     }
 
     /**
@@ -142,64 +135,24 @@ public final class ConvertedWal {
     }
 
     /** Returns when both forms were first compared. A damaged index object is deleted, and the comparison starts again. */
-    private Mono<Optional<Instant>> compared(Repository repository, ObjectName note) {
+    private Mono<Optional<Instant>> compared(ObjectName note) {
         return repository
                 .objects()
                 .facts(note)
-                .map(facts -> Optional.of(UtcTime.parse(facts.text("written").orElse(""))))
-                .onErrorResume(ObjectMissing.class, none -> Mono.just(Optional.empty()))
+                .map(facts -> UtcTime.parse(facts.text("written").orElse("")))
+                .onErrorComplete(ObjectMissing.class)
                 .onErrorResume(
                         error -> saysNothing(error) || error instanceof IllegalArgumentException,
-                        damage -> (mode == Repair.Mode.DRY_RUN
-                                        ? Mono.<Void>empty()
-                                        : repository.store().delete(note))
-                                .thenReturn(Optional.empty()));
+                        damage -> deletion.mode().isDryRun()
+                                ? Mono.empty()
+                                : repository.store().delete(note).then(Mono.empty()))
+                .singleOptional();
     }
 
-    private Mono<Void> noted(Repository repository, ObjectName note, Left left) {
-        SealedBody body = SealedBody.ofBytes(
-                ByteBuffer.wrap("the same\n".getBytes(StandardCharsets.UTF_8)),
-                digest -> Facts.of("index", digest, clock.instant(), tool),
-                compress);
-        return repository.objects().put(note, body).then(Mono.fromRunnable(left::waits));
-    }
-
-    private Mono<Void> removed(Repository repository, AsFoundObject object, ObjectName note, RepairCount count) {
-        Mono<Void> work = mode == Repair.Mode.DRY_RUN
-                ? Mono.empty()
-                : Flux.just(object.stored().name(), note)
-                        .transform(inTurn(name -> repository.store().delete(name), 1))
-                        .then();
-        return work.then(Mono.fromRunnable(() -> count.object(object.stored())));
-    }
-
-    /**
-     * Sums up in two lines what was kept, because an outage of a key server can leave thousands of segments. May be called from
-     * any thread.
-     */
-    private static final class Left {
-        private long waiting;
-        private long unsure;
-        private String first = "";
-
-        synchronized void waits() {
-            waiting++;
-        }
-
-        synchronized void unsure(AsFoundObject object, String why) {
-            first = unsure == 0 ? object.stored().name() + ": " + why : first;
-            unsure++;
-        }
-
-        synchronized void tell(RepairCount count) {
-            if (waiting > 0) {
-                count.kept(
-                        waiting + " converted WAL segments as they were found",
-                        "they are removed a day after a repair has compared them with their normal form");
-            }
-            if (unsure > 0) {
-                count.kept(unsure + " WAL segments as they were found", "not compared, " + first);
-            }
-        }
+    private Mono<Void> putNote(ObjectName note) {
+        return repository
+                .objects()
+                .put(note, writer.body("index", "the same\n".getBytes(StandardCharsets.UTF_8), facts -> facts))
+                .then(Mono.fromRunnable(waiting::incrementAndGet));
     }
 }

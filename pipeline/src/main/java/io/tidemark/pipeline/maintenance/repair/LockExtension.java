@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -9,15 +9,15 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -36,38 +36,31 @@ import reactor.core.publisher.Mono;
 public final class LockExtension {
     private static final int AT_ONCE = 8;
 
-    private final Clock clock;
-
-    public LockExtension(Clock clock) {
-        this.clock = clock;
-    }
+    private LockExtension() {}
 
     /**
      * Does nothing if the store does not lock. Objects that are missing, or that the store refuses to lock, are counted. Other
      * errors of the store end the run.
      */
-    public Mono<LockReport> run(Repository repository) {
-        return Mono.defer(() -> {
-            RepairCount count = new RepairCount();
-            if (repository.store().capabilities().retention().isZero()) {
-                return Mono.just(count.locks(repository.name()));
-            }
-            Instant until =
-                    clock.instant().plus(repository.store().capabilities().retention());
-            return needed(repository)
-                    .flatMap(name -> locked(repository, name, until, count), AT_ONCE)
-                    .then(Mono.fromSupplier(() -> count.locks(repository.name())));
-        });
-    }
-
-    private static Mono<Void> locked(Repository repository, ObjectName name, Instant until, RepairCount count) {
-        return repository
-                .store()
-                .retain(name, until)
-                .then(Mono.<Void>fromRunnable(count::locked))
-                .onErrorResume(
-                        error -> error instanceof AccessRefused || error instanceof ObjectMissing,
-                        why -> Mono.fromRunnable(() -> count.refused(name.value(), why)));
+    public static LockReport run(Repository repository, Clock clock) {
+        Duration retention = repository.store().capabilities().retention();
+        if (retention.isZero()) {
+            return new LockReport(repository.name(), 0, List.of(), 0);
+        }
+        Instant until = clock.instant().plus(retention);
+        Remarks refused = new Remarks();
+        long locked = await(needed(repository)
+                .flatMap(
+                        name -> repository
+                                .store()
+                                .retain(name, until)
+                                .thenReturn(name)
+                                .onErrorResume(
+                                        error -> error instanceof AccessRefused || error instanceof ObjectMissing,
+                                        why -> Mono.fromRunnable(() -> refused.add(name, why.getMessage()))),
+                        AT_ONCE)
+                .count());
+        return new LockReport(repository.name(), locked, refused.named(), refused.count());
     }
 
     private static Flux<ObjectName> needed(Repository repository) {
@@ -80,16 +73,14 @@ public final class LockExtension {
     }
 
     private static Flux<ObjectName> ofSystem(Repository repository, Inventory system) {
-        return Flux.fromIterable(system.backups())
-                .filter(Backup::isKept)
-                .collectList()
-                .flatMapMany(kept -> kept.isEmpty()
-                        ? Flux.empty()
-                        : Flux.concat(
-                                ofBackups(repository, system, kept),
-                                names(repository, system.system() + "/tde/"),
-                                names(repository, system.system() + "/tde-keys/"),
-                                wal(repository, system, kept)));
+        List<Backup> kept = system.backups().stream().filter(Backup::isKept).toList();
+        return kept.isEmpty()
+                ? Flux.empty()
+                : Flux.concat(
+                        ofBackups(repository, system, kept),
+                        names(repository, system.system() + "/tde/"),
+                        names(repository, system.system() + "/tde-keys/"),
+                        wal(repository, system, kept));
     }
 
     /** Packs that several backups share are locked once. */

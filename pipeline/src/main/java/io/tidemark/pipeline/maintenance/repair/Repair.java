@@ -1,106 +1,160 @@
 package io.tidemark.pipeline.maintenance.repair;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.expiry.Intent;
+import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
-import io.tidemark.pipeline.stage.Compress;
-import java.time.Clock;
+import io.tidemark.pipeline.maintenance.change.Deletion;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
- * Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs and intents of backups
- * whose deadline has passed. Such a backup is given up first, by a manifest which says so. Therefore a wrong clock does no harm
- * to the repository: a backup that still runs finds the name of its manifest taken, and publishes nothing.
+ * Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs and intents of backups whose deadline
+ * has passed. Such a backup is given up first, by a manifest which says so. Therefore a wrong clock does no harm to the repository: a
+ * backup that still runs finds the name of its manifest taken, and publishes nothing.
  */
 public final class Repair {
-    private final Compress compress;
-    private final String tool;
-    private final Clock clock;
-    private final Mode mode;
+    /** How many packs after the last stored one may have been unfinished uploads. A backup never uploads so many at once. */
+    private static final int ON_THEIR_WAY = 16;
 
-    /** Whether anything is changed. */
-    public enum Mode {
-        DRY_RUN,
-        REMOVE
-    }
+    private static final String REFERRED_TO = "other backups refer to its packs";
 
-    /** @param tool Tidemark's name and version, stored with each manifest */
-    public Repair(Compress compress, String tool, Clock clock, Mode mode) {
-        this.compress = compress;
-        this.tool = tool;
-        this.clock = clock;
-        this.mode = mode;
+    private final Repository repository;
+    private final MarkWriter writer;
+    private final Deletion deletion;
+    private final List<String> givenUp = new ArrayList<>();
+    private final Remarks kept = new Remarks();
+
+    private Repair(Repository repository, MarkWriter writer, RunMode mode) {
+        this.repository = repository;
+        this.writer = writer;
+        this.deletion = new Deletion(repository, mode);
     }
 
     /**
+     * Returns what was done. Objects that the store refuses to delete are counted; other errors of the store end the run.
+     *
      * @param olderThan uploads that began later are kept, because they may still run
-     * @return what was done. Objects that the store refuses to delete are counted; other errors of the store end the run
      */
-    public Mono<RepairReport> run(Repository repository, Duration olderThan) {
-        return Mono.defer(() -> {
-            RepairCount count = new RepairCount();
-            LeftoverRemoval leftovers = new LeftoverRemoval(repository, count, mode);
-            Instant before = clock.instant().minus(olderThan);
-            return leftovers
-                    .of(repository
-                            .store()
-                            .leftovers()
-                            .filter(leftover -> leftover.since().isBefore(before)))
-                    .thenMany(sequential(() -> RootInfo.of(repository)).flatMapIterable(info -> info.systems()))
-                    .transform(inTurn(system -> backups(repository, system, leftovers, count), 1))
-                    .then(Mono.fromSupplier(() -> count.report(repository.name())));
-        });
+    public static RepairReport run(Repository repository, Duration olderThan, MarkWriter writer, RunMode mode) {
+        Repair repair = new Repair(repository, writer, mode);
+        Instant before = writer.clock().instant().minus(olderThan);
+        repair.deletion.discard(repository
+                .store()
+                .leftovers()
+                .filter(leftover -> leftover.since().isBefore(before)));
+        RootInfo.of(repository).systems().forEach(repair::removeInterrupted);
+        return RepairReport.of(repository, repair.deletion, repair.givenUp, repair.kept);
     }
 
-    private Mono<Void> backups(Repository repository, Inventory system, LeftoverRemoval leftovers, RepairCount count) {
-        if (system.backups().stream().noneMatch(Repair::isUnfinished)) {
-            return Mono.empty();
+    private void removeInterrupted(Inventory system) {
+        List<Backup> unfinished = system.backups().stream()
+                .filter(backup ->
+                        backup.state() == State.UNFINISHED || backup.state() == State.ABANDONED && backup.packs() > 0)
+                .toList();
+        if (unfinished.isEmpty()) {
+            return;
         }
         for (Backup backup : system.backups()) {
             if (backup.state() == State.UNREADABLE) {
-                count.kept(
+                kept.add(
                         "interrupted backups of system " + system.system(),
                         "what backup " + backup.label() + " needs is not known, for its manifest does not open");
-                return Mono.empty();
+                return;
             }
         }
-        return needed(repository, system)
-                .flatMap(needed -> Flux.fromIterable(system.backups())
-                        .filter(Repair::isUnfinished)
-                        .transform(inTurn(
-                                backup -> new InterruptedBackup(repository, system.system(), backup, leftovers, count)
-                                        .removed(needed, this::giveUp, mode, clock.instant()),
-                                1))
-                        .then());
+        Set<BackupLabel> needed = new HashSet<>();
+        for (Backup backup : system.backups()) {
+            if (backup.state() == State.COMPLETE) {
+                await(new BackupClosure(repository, system, backup).packs()).forEach(pack -> needed.add(pack.label()));
+            }
+        }
+        for (Backup backup : unfinished) {
+            String why = needed.contains(backup.label()) ? REFERRED_TO : giveUp(system.system(), backup);
+            if (why == null) {
+                delete(system.system(), backup.label());
+            } else {
+                kept.add("backup " + backup.label(), why);
+            }
+        }
     }
 
-    private GivingUp giveUp() {
-        return new GivingUp(compress, tool, clock);
+    /** Makes sure that the backup no longer runs, and that no other one uses it. Returns why it has to stay; null if it may be deleted. */
+    private @Nullable String giveUp(SystemIdentifier system, Backup backup) {
+        BackupLabel label = backup.label();
+        Instant now = writer.clock().instant();
+        if (backup.state() != State.ABANDONED) {
+            Intent intent = await(UnfinishedBackups.lastIntent(repository.objects(), system, label))
+                    .orElse(null);
+            if (intent == null) {
+                return "no intent of it opens, so nobody can say whether it still runs";
+            }
+            if (intent.deadline().isAfter(now)) {
+                return "it may be running until " + intent.deadline();
+            }
+            if (deletion.mode().isDryRun()) {
+                return null;
+            }
+            if (!writer.giveUp(repository, system, label, intent.node())) {
+                return "it was completed at this moment";
+            }
+        }
+        // A newer backup names this one in its intent first and then looks for its manifest, so it cannot be
+        // overlooked.
+        // Running backups are listed before manifests, so that one which ends in between is seen at least once.
+        UnfinishedBackups live = await(UnfinishedBackups.of(repository.objects(), system, now));
+        BackupLabel user = live.userOf(label);
+        if (user != null) {
+            return "backup " + user + " is running and may refer to its packs";
+        }
+        return await(NeededPacks.of(repository, system, live, Set.of())).hasAny(label) ? REFERRED_TO : null;
     }
 
-    private static boolean isUnfinished(Backup backup) {
-        return backup.state() == State.UNFINISHED || backup.state() == State.ABANDONED && backup.packs() > 0;
+    /** Deletes packs before intents, because an intent tells people what the packs were. The manifest is kept. */
+    private void delete(SystemIdentifier system, BackupLabel label) {
+        givenUp.add(label.value());
+        deletion.discard(unstoredPacks(system, label)
+                .transform(inTurn(name -> repository.store().leftovers(name), 1)));
+        deletion.delete(repository.store().list(ObjectNames.packPrefix(system, label)));
+        deletion.delete(repository.store().list(ObjectNames.intentPrefix(system, label)));
     }
 
-    /** Returns the labels whose packs complete backups refer to. */
-    private static Mono<Set<BackupLabel>> needed(Repository repository, Inventory system) {
-        return Flux.fromIterable(system.backups())
-                .filter(backup -> backup.state() == State.COMPLETE)
-                .transform(
-                        inTurn(backup -> new BackupClosure(repository, system, backup, repository.store()).packs(), 1))
-                .flatMapIterable(packs -> packs)
-                .collect(HashSet::new, (labels, pack) -> labels.add(pack.label()));
+    /**
+     * Returns the names of packs whose upload may not have ended. Packs have consecutive numbers, so these are the gaps, and a few numbers
+     * after the last pack.
+     */
+    private Flux<ObjectName> unstoredPacks(SystemIdentifier system, BackupLabel label) {
+        return repository
+                .store()
+                .list(ObjectNames.packPrefix(system, label))
+                .mapNotNull(object -> ObjectNames.parse(object.name()).orElse(null))
+                .ofType(CatalogName.Pack.class)
+                .collect(BitSet::new, (stored, pack) -> stored.set(pack.number()))
+                .flatMapMany(
+                        stored -> Flux.range(0, stored.length() + ON_THEIR_WAY).filter(number -> !stored.get(number)))
+                // Somebody could put a pack with a very high number; this must not produce millions of names.
+                .take(2 * ON_THEIR_WAY)
+                .map(number -> ObjectNames.pack(system, label, number));
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.maintenance.change.Deletion;
+import io.tidemark.pipeline.maintenance.change.Remarks;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,7 +14,7 @@ import java.util.stream.Stream;
  * @param objects how many of their objects, and of WAL with two forms, were removed
  * @param bytes their size
  * @param kept what was kept, with the reason; not an error
- * @param refused objects that the store refused to delete: the first {@value #MOST_NAMED}
+ * @param refused objects that the store refused to delete: the first thousand
  * @param refusedCount how many such objects there are
  */
 public record RepairReport(
@@ -23,12 +26,16 @@ public record RepairReport(
         List<String> kept,
         List<String> refused,
         long refusedCount) {
-    public static final int MOST_NAMED = 1000;
-
-    public RepairReport {
-        backups = List.copyOf(backups);
-        kept = List.copyOf(kept);
-        refused = List.copyOf(refused);
+    static RepairReport of(Repository repository, Deletion deletion, List<String> backups, Remarks kept) {
+        return new RepairReport(
+                repository.name(),
+                deletion.leftovers(),
+                List.copyOf(backups),
+                deletion.objects(),
+                deletion.bytes(),
+                kept.named(),
+                deletion.refused().named(),
+                deletion.refused().count());
     }
 
     /** Returns the sum of two reports on the same repository. */

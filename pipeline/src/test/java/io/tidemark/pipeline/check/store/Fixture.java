@@ -95,20 +95,19 @@ public final class Fixture {
             choices.add(new RecipientChoice.OfRecovery("recovery", recovery.publicKey()));
         }
         KeysetAccess access = access(RootExpectation.notConfigured());
-        return one(new Initialise(
-                                "prod",
-                                access,
-                                new RepositoryAccess(access, Schedulers.immediate()),
-                                new GenerationMaker(choices, CLOCK, Schedulers.immediate()),
-                                new InitAdmission(
-                                        null, InitAdmission.Mode.REFUSE, CLOCK, "test", Schedulers.immediate()),
-                                CLOCK,
-                                RANDOM)
-                        .run(
-                                List.of(new InitTarget("a", Requirement.REQUIRED, Mono.just(into))),
-                                recipients == Recipients.WITH_RECOVERY_KEY
-                                        ? Initialise.RecoveryKey.REQUIRED
-                                        : Initialise.RecoveryKey.WAIVED))
+        return new Initialise(
+                        "prod",
+                        access,
+                        new RepositoryAccess(access, Schedulers.immediate()),
+                        new GenerationMaker(choices, CLOCK, Schedulers.immediate()),
+                        new InitAdmission(null, InitAdmission.Mode.REFUSE, CLOCK, "test", Schedulers.immediate()),
+                        CLOCK,
+                        RANDOM)
+                .run(
+                        List.of(new InitTarget("a", Requirement.REQUIRED, Mono.just(into))),
+                        recipients == Recipients.WITH_RECOVERY_KEY
+                                ? Initialise.RecoveryKey.REQUIRED
+                                : Initialise.RecoveryKey.WAIVED)
                 .root();
     }
 

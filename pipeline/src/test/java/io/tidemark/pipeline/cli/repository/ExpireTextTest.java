@@ -9,7 +9,8 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.maintenance.expire.Expiry;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -26,8 +27,13 @@ final class ExpireTextTest {
     private static final BackupLabel NEW = new BackupLabel("20261127T020000Z-0a1b2c");
 
     private static ExpiryReport report(List<String> problems, long refused) {
+        return report(problems, refused, RunMode.APPLY);
+    }
+
+    private static ExpiryReport report(List<String> problems, long refused, RunMode mode) {
         return new ExpiryReport(
                 "paris",
+                mode.isDryRun(),
                 List.of(
                         new Outcome(
                                 OLD,
@@ -49,7 +55,7 @@ final class ExpireTextTest {
 
     @Test
     void eachBackup_isALineWithItsReasons() {
-        assertThat(ExpireText.lines(report(List.of(), 0), Expiry.Mode.DRY_RUN))
+        assertThat(ExpireText.lines(report(List.of(), 0, RunMode.DRY_RUN)))
                 .containsExactly(
                         "repository \"paris\", nothing was changed",
                         "  expired       20261120T020000Z-0a1b2c  no rule keeps it; goes from 2026-12-04T02:00:00Z on",
@@ -60,7 +66,7 @@ final class ExpireTextTest {
 
     @Test
     void json_hasTheSame() {
-        assertThat(ExpireText.json(report(List.of(), 0), Expiry.Mode.EXPIRE).toString())
+        assertThat(Json.of(report(List.of(), 0)))
                 .contains(
                         "\"repository\":\"paris\",\"dryRun\":false",
                         "\"fate\":\"expired\",\"reasons\":[\"no rule keeps it\"],\"until\":\"2026-12-04T02:00:00.123000Z\"",

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
@@ -92,7 +93,7 @@ final class CopyTest {
     void plan_reportsTheSameAsTheCopy_andWritesNothing() {
         List<String> before = target.names();
 
-        CopyReport plan = now(copying().plan(open(fixture.store), open(target), Share.WHOLE));
+        CopyReport plan = copying().plan(open(fixture.store), open(target), Share.WHOLE);
 
         assertThat(plan.objects()).isEqualTo(6);
         assertThat(plan.backups()).containsExactly(Fixture.LABEL.value());
@@ -180,7 +181,7 @@ final class CopyTest {
     @Test
     void sharedRuns_copyWalAndPacks_andALastRunTheManifests() {
         for (int number = 1; number <= 3; number++) {
-            now(copying().run(open(fixture.store), open(target), new Share(number, 3), Progress.silent()));
+            copying().run(open(fixture.store), open(target), new Share(number, 3), Progress.silent());
         }
         assertThat(target.names()).contains(PACK).doesNotContain(MANIFEST);
 
@@ -207,7 +208,7 @@ final class CopyTest {
 
         Repository theirs = now(new RepositoryAccess(other.access(), Schedulers.immediate())
                 .open("b", Requirement.REQUIRED, other.store));
-        assertThatThrownBy(() -> now(copying().run(open(fixture.store), theirs, Share.WHOLE, Progress.silent())))
+        assertThatThrownBy(() -> copying().run(open(fixture.store), theirs, Share.WHOLE, Progress.silent()))
                 .isInstanceOf(IntegrityFailed.class);
     }
 
@@ -247,11 +248,12 @@ final class CopyTest {
     }
 
     private CopyReport copy(ObjectStore from, ObjectStore to) {
-        return now(copying().run(open(from), open(to), Share.WHOLE, Progress.silent()));
+        return copying().run(open(from), open(to), Share.WHOLE, Progress.silent());
     }
 
     private Copy copying() {
-        return new Copy(fixture.access(), new Compress(1, Schedulers.immediate()), "test", Fixture.CLOCK);
+        return new Copy(
+                fixture.access(), new MarkWriter(new Compress(1, Schedulers.immediate()), "test", Fixture.CLOCK));
     }
 
     private Repository open(ObjectStore store) {

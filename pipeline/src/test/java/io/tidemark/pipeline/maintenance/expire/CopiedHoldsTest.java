@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class CopiedHoldsTest {
     private final Estate estate = new Estate();
     private final Repository first = estate.repository;
     private final Repository second = estate.open(estate.twin());
-    private final Holds holds = new Holds(Estate.COMPRESS, "test", estate.clock);
+    private final Holds holds = new Holds(estate.writer());
     private final BackupLabel old = estate.backup(null);
 
     CopiedHoldsTest() {
@@ -26,11 +27,11 @@ final class CopiedHoldsTest {
 
     @Test
     void heldBackup_doesNotExpireInTheSecondRepository_untilItIsReleased() {
-        holds.hold(first, old).then().block();
+        holds.hold(first, old);
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
 
-        holds.release(first, old).then().block();
+        holds.release(first, old);
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
     }
@@ -40,7 +41,7 @@ final class CopiedHoldsTest {
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.EXPIRED);
 
-        holds.hold(first, old).then().block();
+        holds.hold(first, old);
         copy(first, second);
 
         assertThat(RemovalMarks.of(second.objects(), Estate.SYSTEM, old).block().phase())
@@ -50,24 +51,24 @@ final class CopiedHoldsTest {
     @Test
     void holdOfTheSecondRepositoryAlone_stays_alsoAfterAnEarlierRelease() {
         copy(first, second);
-        holds.hold(second, old).then().block();
+        holds.hold(second, old);
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
 
         estate.hours(1);
-        holds.hold(first, old).then().block();
-        holds.release(first, old).then().block();
+        holds.hold(first, old);
+        holds.release(first, old);
         estate.hours(1);
-        holds.hold(second, old).then().block();
+        holds.hold(second, old);
         copy(first, second);
         assertThat(fateIn(second)).isEqualTo(Fate.KEPT);
     }
 
     @Test
     void release_isNotUndoneByARepositoryThatMissedIt() {
-        holds.hold(first, old).then().block();
+        holds.hold(first, old);
         copy(first, second);
-        holds.release(first, old).then().block();
+        holds.release(first, old);
 
         copy(second, first);
 
@@ -77,20 +78,12 @@ final class CopiedHoldsTest {
     private void copy(Repository from, Repository to) {
         assertThat(estate.copying()
                         .run(from, to, Share.WHOLE, Progress.silent())
-                        .block()
                         .problems())
                 .isEmpty();
     }
 
     private Fate fateIn(Repository repository) {
-        return new Expiry(
-                        Estate.keepLast(1, Duration.ofDays(7)),
-                        Estate.COMPRESS,
-                        "test",
-                        estate.clock,
-                        Expiry.Mode.EXPIRE)
-                .run(repository)
-                .block()
+        return Expiry.run(repository, Estate.keepLast(1, Duration.ofDays(7)), estate.writer(), RunMode.APPLY)
                 .backups()
                 .get(0)
                 .fate();

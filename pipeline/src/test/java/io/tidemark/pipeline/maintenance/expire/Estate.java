@@ -30,6 +30,8 @@ import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Copy;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
@@ -126,7 +128,11 @@ final class Estate {
     }
 
     Copy copying() {
-        return new Copy(fixture.access(), COMPRESS, "test", clock);
+        return new Copy(fixture.access(), writer());
+    }
+
+    MarkWriter writer() {
+        return new MarkWriter(COMPRESS, "test", clock);
     }
 
     /** Lets days pass, with one backup each. */
@@ -260,11 +266,11 @@ final class Estate {
     }
 
     ExpiryReport expire(RetentionPolicy policy) {
-        return expire(policy, Expiry.Mode.EXPIRE);
+        return expire(policy, RunMode.APPLY);
     }
 
-    ExpiryReport expire(RetentionPolicy policy, Expiry.Mode mode) {
-        return one(new Expiry(policy, COMPRESS, "test", clock, mode).run(repository));
+    ExpiryReport expire(RetentionPolicy policy, RunMode mode) {
+        return Expiry.run(repository, policy, writer(), mode);
     }
 
     /** Returns the numbers of the stored segments. */

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -10,6 +9,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.cli.repository.ExpireText;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
 import io.tidemark.pipeline.maintenance.repair.Repair;
@@ -183,10 +183,7 @@ final class ExpiryTest {
     @Test
     void heldBackup_keepsItsLastSegment_thatOnlyTheNextTimelineHas() {
         BackupLabel held = estate.backup(null);
-        new Holds(Estate.COMPRESS, "test", estate.clock)
-                .hold(estate.repository, held)
-                .then()
-                .block();
+        new Holds(estate.writer()).hold(estate.repository, held);
         estate.store.uproot(ObjectNames.segment(Estate.SYSTEM, Estate.name(2)).value());
         estate.promote("0/2000200");
         estate.days(3);
@@ -229,10 +226,7 @@ final class ExpiryTest {
         Repository meddled =
                 estate.open(new MeddlingStore(estate.store, "manifest", () -> estate.publish(resumed, null)));
 
-        new Repair(Estate.COMPRESS, "test", estate.clock, Repair.Mode.REMOVE)
-                .run(meddled, WEEK)
-                .then()
-                .block();
+        Repair.run(meddled, WEEK, estate.writer(), RunMode.APPLY);
 
         assertThat(estate.missing(resumed)).isEmpty();
     }
@@ -277,10 +271,13 @@ final class ExpiryTest {
         estate.days(8);
         List<String> before = estate.store.names();
 
-        ExpiryReport planned = estate.expire(Estate.keepLast(1, WEEK), Expiry.Mode.DRY_RUN);
+        ExpiryReport planned = estate.expire(Estate.keepLast(1, WEEK), RunMode.DRY_RUN);
 
         assertThat(estate.store.names()).isEqualTo(before);
-        assertThat(estate.expire(Estate.keepLast(1, WEEK))).isEqualTo(planned);
+        assertThat(estate.expire(Estate.keepLast(1, WEEK)))
+                .usingRecursiveComparison()
+                .ignoringFields("dryRun")
+                .isEqualTo(planned);
         assertThat(planned.deletedObjects()).isPositive();
     }
 
@@ -339,7 +336,7 @@ final class ExpiryTest {
     @Test
     void aHeldBackup_outlivesEveryPolicy_untilItIsReleased() {
         BackupLabel old = estate.backup(null);
-        HoldReport held = one(holds().hold(estate.repository, old));
+        HoldReport held = holds().hold(estate.repository, old).orElseThrow();
         estate.days(2);
         estate.expire(Estate.keepLast(1, Duration.ZERO));
 
@@ -347,11 +344,13 @@ final class ExpiryTest {
         assertThat(held.walTo()).isEqualTo(Estate.name(2));
         assertThat(estate.missing(old)).isEmpty();
 
-        assertThat(one(holds().release(estate.repository, old)).standing()).isEqualTo(HoldReport.Standing.RELEASED);
+        assertThat(holds().release(estate.repository, old).orElseThrow().standing())
+                .isEqualTo(HoldReport.Standing.RELEASED);
         estate.expire(Estate.keepLast(1, Duration.ZERO));
         estate.expire(Estate.keepLast(1, Duration.ZERO));
         assertThat(estate.missing(old)).containsExactly("all of it");
-        assertThat(one(holds().hold(estate.repository, old)).standing()).isEqualTo(HoldReport.Standing.REMOVED);
+        assertThat(holds().hold(estate.repository, old).orElseThrow().standing())
+                .isEqualTo(HoldReport.Standing.REMOVED);
     }
 
     @Test
@@ -360,12 +359,14 @@ final class ExpiryTest {
         estate.days(1);
         estate.expire(Estate.keepLast(1, WEEK));
 
-        assertThat(one(holds().hold(estate.repository, old)).standing()).isEqualTo(HoldReport.Standing.BROUGHT_BACK);
+        assertThat(holds().hold(estate.repository, old).orElseThrow().standing())
+                .isEqualTo(HoldReport.Standing.BROUGHT_BACK);
         estate.days(9);
         assertThat(fates(estate.expire(Estate.keepLast(1, WEEK)))).containsEntry(old, Fate.KEPT);
         assertThat(estate.missing(old)).isEmpty();
 
-        assertThat(one(holds().release(estate.repository, old)).missing()).isEmpty();
+        assertThat(holds().release(estate.repository, old).orElseThrow().missing())
+                .isEmpty();
         assertThat(fates(estate.expire(Estate.keepLast(1, WEEK)))).containsEntry(old, Fate.EXPIRED);
         estate.days(9);
         assertThat(fates(estate.expire(Estate.keepLast(1, WEEK)))).containsEntry(old, Fate.REMOVED);
@@ -375,7 +376,7 @@ final class ExpiryTest {
     void unknownLabel_cannotBeHeld() {
         estate.backup(null);
 
-        assertThat(holds().hold(estate.repository, estate.label()).block()).isNull();
+        assertThat(holds().hold(estate.repository, estate.label())).isEmpty();
     }
 
     @Test
@@ -396,7 +397,7 @@ final class ExpiryTest {
     }
 
     private Holds holds() {
-        return new Holds(Estate.COMPRESS, "test", estate.clock);
+        return new Holds(estate.writer());
     }
 
     private static Map<BackupLabel, Fate> fates(ExpiryReport report) {

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import java.time.Duration;
@@ -52,25 +53,22 @@ final class RaceTest {
 
         turns.add("expiry", () -> estate.expire(policy));
         turns.add("other expiry", () -> estate.expire(policy));
-        turns.add("expiry there", () -> one(expiry(estate, policy).run(there)));
+        turns.add("expiry there", () -> Expiry.run(there, policy, estate.writer(), RunMode.APPLY));
         turns.add("backup", () -> backup(estate));
         turns.add(
                 "copy",
-                () -> assertThat(one(estate.copying().run(estate.repository, there, Share.WHOLE, Progress.silent()))
+                () -> assertThat(estate.copying()
+                                .run(estate.repository, there, Share.WHOLE, Progress.silent())
                                 .problems())
                         .isEmpty());
         turns.add("recovery", () -> recover(estate, recovered, end));
 
         assertThat(turns.run()).as("seed %s", seed).isEmpty();
         estate.expire(policy);
-        one(expiry(estate, policy).run(there));
+        Expiry.run(there, policy, estate.writer(), RunMode.APPLY);
         assertThat(estate.has(ObjectNames.manifest(Estate.SYSTEM, first))).isFalse();
         assertWhole(estate.repository, seed);
         assertWhole(there, seed);
-    }
-
-    private static Expiry expiry(Estate estate, RetentionPolicy policy) {
-        return new Expiry(policy, Estate.COMPRESS, "test", estate.clock, Expiry.Mode.EXPIRE);
     }
 
     /** Takes one backup a day. Most of them build on the one before. */

@@ -149,16 +149,15 @@ class InitialiseTest {
         GenerationMaker maker = new GenerationMaker(
                 List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK, Schedulers.immediate());
 
-        assertThatThrownBy(() ->
-                        one(initialise(maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
-                                .run(targets(List.of(first)), RecoveryKey.REQUIRED)))
+        assertThatThrownBy(() -> initialise(
+                                maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
+                        .run(targets(List.of(first)), RecoveryKey.REQUIRED))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("no recovery key is configured");
         assertThat(first.names()).isEmpty();
 
-        InitReport report =
-                one(initialise(maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
-                        .run(targets(List.of(first)), RecoveryKey.WAIVED));
+        InitReport report = initialise(maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
+                .run(targets(List.of(first)), RecoveryKey.WAIVED);
         assertThat(report.recipients()).hasSize(1);
     }
 
@@ -166,9 +165,9 @@ class InitialiseTest {
     void run_onlyARecoveryKey_isRefusedBecauseNobodyCouldArchive() {
         GenerationMaker maker = new GenerationMaker(List.of(recovery()), CLOCK, Schedulers.immediate());
 
-        assertThatThrownBy(() ->
-                        one(initialise(maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
-                                .run(targets(List.of(first)), RecoveryKey.REQUIRED)))
+        assertThatThrownBy(() -> initialise(
+                                maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
+                        .run(targets(List.of(first)), RecoveryKey.REQUIRED))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("nobody could archive");
     }
@@ -221,12 +220,12 @@ class InitialiseTest {
 
     @Test
     void run_rootConfiguredAndNoKeysetAnywhere_isRefused() {
-        assertThatThrownBy(() -> one(initialise(
+        assertThatThrownBy(() -> initialise(
                                 maker(),
                                 access(RootExpectation.exactly("0".repeat(32))),
                                 null,
                                 InitAdmission.Mode.REFUSE)
-                        .run(targets(List.of(first)), RecoveryKey.REQUIRED)))
+                        .run(targets(List.of(first)), RecoveryKey.REQUIRED))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("none of the repositories holds that cluster's keyset");
         assertThat(first.names()).isEmpty();
@@ -242,8 +241,8 @@ class InitialiseTest {
                 RootExpectation.notConfigured(),
                 GenerationMemory.none(),
                 EventLog.silent());
-        assertThatThrownBy(() -> one(initialise(maker(), access, null, InitAdmission.Mode.REFUSE)
-                        .run(targets(List.of(first)), RecoveryKey.REQUIRED)))
+        assertThatThrownBy(() -> initialise(maker(), access, null, InitAdmission.Mode.REFUSE)
+                        .run(targets(List.of(first)), RecoveryKey.REQUIRED))
                 .isInstanceOf(KeysFailed.class)
                 .hasMessageContaining("has check value");
     }
@@ -303,8 +302,8 @@ class InitialiseTest {
 
     private InitReport run(
             List<? extends ObjectStore> stores, @Nullable SystemIdentifier system, InitAdmission.Mode mode) {
-        return one(initialise(maker(), access(RootExpectation.notConfigured()), system, mode)
-                .run(targets(stores), RecoveryKey.REQUIRED));
+        return initialise(maker(), access(RootExpectation.notConfigured()), system, mode)
+                .run(targets(stores), RecoveryKey.REQUIRED);
     }
 
     private static Initialise initialise(

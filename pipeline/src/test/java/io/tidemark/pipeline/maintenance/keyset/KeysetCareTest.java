@@ -66,11 +66,12 @@ class KeysetCareTest {
                 new InitAdmission(null, InitAdmission.Mode.REFUSE, CLOCK, "test", Schedulers.immediate()),
                 CLOCK,
                 RANDOM);
-        String root = one(initialise.run(
+        String root = initialise
+                .run(
                         List.of(
                                 new InitTarget("a", Requirement.REQUIRED, Mono.just(first)),
                                 new InitTarget("b", Requirement.OPTIONAL, Mono.just(second))),
-                        RecoveryKey.REQUIRED))
+                        RecoveryKey.REQUIRED)
                 .root();
         access = access(RootExpectation.exactly(root));
     }
@@ -171,9 +172,9 @@ class KeysetCareTest {
                 List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK, Schedulers.immediate());
         KeysetRotation rotation = new KeysetRotation(access, without);
 
-        assertThatThrownBy(() -> one(rotation.run(roots(first, second), RecoveryKey.REQUIRED)))
+        assertThatThrownBy(() -> rotation.run(roots(first, second), RecoveryKey.REQUIRED))
                 .isInstanceOf(UsageError.class);
-        assertThat(one(rotation.run(roots(first, second), RecoveryKey.WAIVED)).generation())
+        assertThat(rotation.run(roots(first, second), RecoveryKey.WAIVED).generation())
                 .isEqualTo(2);
     }
 
@@ -196,7 +197,7 @@ class KeysetCareTest {
         access = openedBy(key, other);
         KeysetRotation change = addressing(new RecipientChoice.OfFile(other, KeyReference.ONLY, RANDOM));
 
-        RotationReport report = one(change.changeRecipients(roots(first, second), RecoveryKey.WAIVED));
+        RotationReport report = change.changeRecipients(roots(first, second), RecoveryKey.WAIVED);
 
         assertThat(report.outcome()).isEqualTo(RotationReport.Outcome.READDRESSED);
         assertThat(report.generation()).isEqualTo(2);
@@ -213,11 +214,10 @@ class KeysetCareTest {
     void recipients_unchanged_makeNoGeneration_butCompleteOneThatWasInterrupted() {
         RecipientChoice box = new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM);
         KeysetRotation change = addressing(box);
-        one(change.changeRecipients(
-                roots(first, FaultyStore.of(second, Fault.put().fails(DOWN))), RecoveryKey.WAIVED));
+        change.changeRecipients(roots(first, FaultyStore.of(second, Fault.put().fails(DOWN))), RecoveryKey.WAIVED);
 
-        RotationReport completed = one(change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED));
-        RotationReport unchanged = one(change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED));
+        RotationReport completed = change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED);
+        RotationReport unchanged = change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED);
 
         assertThat(completed.outcome()).isEqualTo(RotationReport.Outcome.COMPLETED);
         assertThat(unchanged.outcome()).isEqualTo(RotationReport.Outcome.UNCHANGED);
@@ -228,7 +228,7 @@ class KeysetCareTest {
     void recipients_withoutTheEarlierRecoveryKey_areRefusedUnlessAllowed() {
         KeysetRotation change = addressing(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM));
 
-        assertThatThrownBy(() -> one(change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED)))
+        assertThatThrownBy(() -> change.changeRecipients(roots(first, second), RecoveryKey.REQUIRED))
                 .isInstanceOf(UsageError.class);
         assertThat(first.names()).doesNotContain("keys/00000002.json");
     }
@@ -237,7 +237,7 @@ class KeysetCareTest {
     void prune_planned_deletesNothing() {
         rotate(first, second);
 
-        KeysetPruning.Pruned plan = one(new KeysetPruning(access).plan(roots(first, second)));
+        KeysetPruning.Pruned plan = new KeysetPruning(access).plan(roots(first, second));
 
         assertThat(plan.kept()).isEqualTo(2);
         assertThat(plan.deletions())
@@ -249,7 +249,7 @@ class KeysetCareTest {
     void prune_allHaveTheNewest_deletesTheOlderOnesAndTheKeysetStaysWhole() {
         rotate(first, second);
 
-        one(new KeysetPruning(access).run(roots(first, second)));
+        new KeysetPruning(access).run(roots(first, second));
 
         assertThat(first.names()).doesNotContain("keys/00000001.json").contains("keys/00000002.json");
         assertThat(second.names()).doesNotContain("keys/00000001.json");
@@ -260,7 +260,7 @@ class KeysetCareTest {
     void prune_oneRepositoryBehind_isRefused() {
         rotate(first, FaultyStore.of(second, Fault.put().fails(DOWN)));
 
-        assertThatThrownBy(() -> one(new KeysetPruning(access).run(roots(first, second))))
+        assertThatThrownBy(() -> new KeysetPruning(access).run(roots(first, second)))
                 .isInstanceOf(RefusedForSafety.class);
         assertThat(first.names()).contains("keys/00000001.json");
     }
@@ -270,7 +270,7 @@ class KeysetCareTest {
         rotate(first, second);
         first.plant(ObjectNames.generation(3).value(), new byte[0]);
 
-        KeysetPruning.Pruned pruned = one(new KeysetPruning(access).run(roots(first, second)));
+        KeysetPruning.Pruned pruned = new KeysetPruning(access).run(roots(first, second));
 
         assertThat(pruned.kept()).isEqualTo(2);
         assertThat(first.names()).contains("keys/00000002.json", "keys/00000003.json");
@@ -281,10 +281,11 @@ class KeysetCareTest {
         rotate(first, second);
         ObjectStore gone = FaultyStore.of(second, Fault.any().fails(DOWN));
 
-        List<KeysetStatus.Root> status =
-                one(new KeysetStatus(access).of(roots(first, gone)).collectList());
+        List<KeysetStatus> status = roots(first, gone).stream()
+                .map(root -> KeysetStatus.of(access, root))
+                .toList();
 
-        assertThat(status).extracting(KeysetStatus.Root::used).containsExactly(2, 0);
+        assertThat(status).extracting(KeysetStatus::used).containsExactly(2, 0);
         assertThat(status.get(0).generations()).hasSize(2);
         assertThat(status.get(1).failure()).isSameAs(DOWN);
     }
@@ -299,16 +300,16 @@ class KeysetCareTest {
     }
 
     private RotationReport rotate(ObjectStore one, ObjectStore other) {
-        return one(new KeysetRotation(access, maker()).run(roots(one, other), RecoveryKey.REQUIRED));
+        return new KeysetRotation(access, maker()).run(roots(one, other), RecoveryKey.REQUIRED);
     }
 
     private RotationReport rotateRequired(ObjectStore one, ObjectStore other) {
-        return one(new KeysetRotation(access, maker())
+        return new KeysetRotation(access, maker())
                 .run(
                         List.of(
                                 new KeyRoot("a", Requirement.REQUIRED, one),
                                 new KeyRoot("b", Requirement.REQUIRED, other)),
-                        RecoveryKey.REQUIRED));
+                        RecoveryKey.REQUIRED);
     }
 
     private static List<KeyRoot> roots(ObjectStore one, ObjectStore other) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -98,7 +99,7 @@ final class LockExtensionTest {
     private LockReport extend(ObjectStore store) {
         Mono<LockReport> extended = new RepositoryAccess(fixture.access(), Schedulers.immediate())
                 .open("a", Requirement.REQUIRED, store)
-                .flatMap(opened -> new LockExtension(Fixture.CLOCK).run(opened));
+                .flatMap(opened -> sequential(() -> LockExtension.run(opened, Fixture.CLOCK)));
         return Objects.requireNonNull(extended.block(Duration.ofSeconds(30)));
     }
 

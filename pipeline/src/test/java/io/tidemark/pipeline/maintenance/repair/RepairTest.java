@@ -11,6 +11,8 @@ import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
@@ -59,15 +61,14 @@ final class RepairTest {
     void backupPastItsDeadline_isGivenUpAndDeleted_andNothingElse() {
         List<String> before = new ArrayList<>(fixture.store.names());
 
-        RepairReport report = repair(fixture.store, Duration.ofHours(7), Repair.Mode.REMOVE);
+        RepairReport report = repair(fixture.store, Duration.ofHours(7), RunMode.APPLY);
 
         before.removeAll(List.of(PACK, INTENT));
         before.add(MANIFEST);
         assertThat(fixture.store.names()).containsExactlyInAnyOrderElementsOf(before);
         assertThat(report.backups()).containsExactly(LATE.value());
         assertThat(report.objects()).isEqualTo(2);
-        assertThat(repair(fixture.store, Duration.ofHours(8), Repair.Mode.REMOVE)
-                        .backups())
+        assertThat(repair(fixture.store, Duration.ofHours(8), RunMode.APPLY).backups())
                 .isEmpty();
     }
 
@@ -75,7 +76,7 @@ final class RepairTest {
     void aDryRun_changesNothing() {
         List<String> before = fixture.store.names();
 
-        RepairReport report = repair(fixture.store, Duration.ofHours(7), Repair.Mode.DRY_RUN);
+        RepairReport report = repair(fixture.store, Duration.ofHours(7), RunMode.DRY_RUN);
 
         assertThat(report.objects()).isEqualTo(2);
         assertThat(fixture.store.names()).isEqualTo(before);
@@ -85,7 +86,7 @@ final class RepairTest {
     void aBackupThatMayStillRun_isLeft() {
         List<String> before = fixture.store.names();
 
-        RepairReport report = repair(fixture.store, Duration.ofHours(5), Repair.Mode.REMOVE);
+        RepairReport report = repair(fixture.store, Duration.ofHours(5), RunMode.APPLY);
 
         assertThat(fixture.store.names()).isEqualTo(before);
         assertThat(report.kept()).singleElement().asString().contains("may be running");
@@ -98,7 +99,7 @@ final class RepairTest {
                 "manifest",
                 () -> fixture.put(ObjectNames.manifest(Fixture.SYSTEM, LATE), "manifest", new byte[] {1}));
 
-        RepairReport report = repair(meddled, Duration.ofHours(7), Repair.Mode.REMOVE);
+        RepairReport report = repair(meddled, Duration.ofHours(7), RunMode.APPLY);
 
         assertThat(report.backups()).isEmpty();
         assertThat(fixture.store.names()).contains(PACK, INTENT, MANIFEST);
@@ -108,7 +109,7 @@ final class RepairTest {
     void packsWithoutAnIntentThatOpens_areLeft() {
         fixture.store.plant(INTENT, new byte[100]);
 
-        RepairReport report = repair(fixture.store, Duration.ofDays(99), Repair.Mode.REMOVE);
+        RepairReport report = repair(fixture.store, Duration.ofDays(99), RunMode.APPLY);
 
         assertThat(report.kept()).singleElement().asString().contains("no intent");
         assertThat(fixture.store.names()).contains(PACK).doesNotContain(MANIFEST);
@@ -119,12 +120,11 @@ final class RepairTest {
         ObjectStore locked =
                 FaultyStore.of(fixture.store, Fault.delete().named("/pack/").fails(new AccessRefused("locked", null)));
 
-        RepairReport report = repair(locked, Duration.ofHours(7), Repair.Mode.REMOVE);
+        RepairReport report = repair(locked, Duration.ofHours(7), RunMode.APPLY);
 
         assertThat(report.refused()).singleElement().asString().startsWith(PACK);
         assertThat(fixture.store.names()).contains(PACK, MANIFEST).doesNotContain(INTENT);
-        assertThat(repair(fixture.store, Duration.ofHours(7), Repair.Mode.REMOVE)
-                        .objects())
+        assertThat(repair(fixture.store, Duration.ofHours(7), RunMode.APPLY).objects())
                 .isEqualTo(1);
         assertThat(fixture.store.names()).doesNotContain(PACK);
     }
@@ -133,7 +133,7 @@ final class RepairTest {
     void oldLeftovers_areDeleted() {
         LeavingStore leaving = new LeavingStore(fixture.store);
 
-        RepairReport report = repair(leaving, Duration.ofHours(1), Repair.Mode.REMOVE);
+        RepairReport report = repair(leaving, Duration.ofHours(1), RunMode.APPLY);
 
         assertThat(report.leftovers()).isEqualTo(1);
         assertThat(leaving.discarded).containsExactly("old");
@@ -152,20 +152,23 @@ final class RepairTest {
             }
         };
 
-        assertThat(repair(leaving, Duration.ofHours(1), Repair.Mode.REMOVE).leftovers())
+        assertThat(repair(leaving, Duration.ofHours(1), RunMode.APPLY).leftovers())
                 .isEqualTo(1);
         assertThat(leaving.discarded).containsExactly("old");
 
-        repair(leaving, Duration.ofHours(7), Repair.Mode.REMOVE);
+        repair(leaving, Duration.ofHours(7), RunMode.APPLY);
         assertThat(leaving.discarded).contains("pack 2");
     }
 
-    private RepairReport repair(ObjectStore store, Duration later, Repair.Mode mode) {
+    private RepairReport repair(ObjectStore store, Duration later, RunMode mode) {
         Repository opened = now(
                 new RepositoryAccess(fixture.access(), Schedulers.immediate()).open("a", Requirement.REQUIRED, store));
         Clock clock = Clock.fixed(BEGUN.plus(later), ZoneOffset.UTC);
-        return now(new Repair(new Compress(1, Schedulers.immediate()), "test", clock, mode)
-                .run(opened, Duration.ofDays(1)));
+        return Repair.run(
+                opened,
+                Duration.ofDays(1),
+                new MarkWriter(new Compress(1, Schedulers.immediate()), "test", clock),
+                mode);
     }
 
     private static <T> T now(Mono<T> mono) {

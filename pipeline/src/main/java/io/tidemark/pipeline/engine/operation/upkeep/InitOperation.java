@@ -1,0 +1,102 @@
+package io.tidemark.pipeline.engine.operation.upkeep;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.maintenance.init.InitAdmission;
+import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.maintenance.init.InitTarget;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.maintenance.init.MountPoints;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Creates the root of a cluster in each of its repositories. */
+public record InitOperation(CommandContext context, ClusterSettings cluster) {
+    /** Refuses an empty directory whose file system is probably not mounted. */
+    public void requirePlaces() {
+        awaitDone(Mono.fromRunnable(() -> repositories().forEach(this::requirePlace))
+                .subscribeOn(context.files()));
+    }
+
+    private void requirePlace(RepositorySettings repository) {
+        if (!(repository.place() instanceof RepositoryPlace.Directory place)
+                || Files.exists(place.directory().resolve(cluster.name()).resolve("tidemark.json"))) {
+            return;
+        }
+        MountPoints.ofThisHost().requireMounted(repository.name(), place.directory());
+        String location = context.store(cluster, repository).location();
+        if (context.keys().memory(context.events()).hasUsed(location)) {
+            throw new RefusedForSafety(
+                    "this host has used repository \"" + repository.name() + "\" (" + location
+                            + ") before, and no repository is there now",
+                    "is its file system mounted? if the old backups are gone for good, --new-root begins anew");
+        }
+    }
+
+    /** Tells for each repository what {@link #run} would do, in a line for people. */
+    public void plan(Consumer<String> lines) {
+        for (RepositorySettings repository : repositories()) {
+            Mono<Repository> opening = context.open(cluster, repository);
+            String text;
+            try (Repository opened = await(opening)) {
+                text = "is there, keyset generation " + opened.keyring().generation() + ": nothing to make";
+            } catch (RuntimeException failure) {
+                text = "would be made or completed: " + failure.getMessage();
+            }
+            lines.accept("repository \"" + repository.name() + "\" ("
+                    + repository.place().of(cluster.name()) + ") " + text);
+        }
+    }
+
+    /** @param prepareKeys runs when the settings of keys and stores have been accepted, and before any key is fetched */
+    public InitReport run(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey, Runnable prepareKeys) {
+        KeysetAccess access = context.keysets(cluster);
+        List<InitTarget> targets = repositories().stream()
+                .map(repository -> new InitTarget(
+                        repository.name(), repository.requirement(), context.newRoot(cluster, repository)))
+                .toList();
+        prepareKeys.run();
+        GenerationMaker maker = new GenerationMaker(await(context.keys().recipients()), context.clock(), context.cpu());
+        InitAdmission admission =
+                new InitAdmission(system(), mode, context.clock(), ProductVersion.text(), context.cpu());
+        return new Initialise(
+                        cluster.name(),
+                        access,
+                        context.repositories(cluster),
+                        maker,
+                        admission,
+                        context.clock(),
+                        context.random())
+                .run(targets, recoveryKey);
+    }
+
+    /** Returns the system identifier of the data directory; null if none is configured, or initdb has not run yet. */
+    private @Nullable SystemIdentifier system() {
+        Path directory = cluster.dataDirectory();
+        return directory == null
+                ? null
+                : await(Mono.fromCallable(() -> DataDirectorySystem.read(directory))
+                                .subscribeOn(context.files()))
+                        .orElse(null);
+    }
+
+    private List<RepositorySettings> repositories() {
+        return context.configuration().repositories(List.of());
+    }
+}

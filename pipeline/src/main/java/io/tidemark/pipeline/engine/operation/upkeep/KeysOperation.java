@@ -1,0 +1,64 @@
+package io.tidemark.pipeline.engine.operation.upkeep;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.keys.GenerationMaker;
+import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.RecipientChoice;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.maintenance.keyset.KeysetPruning;
+import io.tidemark.pipeline.maintenance.keyset.KeysetRotation;
+import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
+import io.tidemark.pipeline.maintenance.keyset.RotationReport;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Shows and changes the keyset of a cluster, in all of its repositories. */
+public record KeysOperation(CommandContext context, ClusterSettings cluster) {
+    /** Returns the state of each repository, required ones first. */
+    public List<KeysetStatus> status() {
+        KeysetAccess access = context.keysets(cluster);
+        return roots().stream().map(root -> KeysetStatus.of(access, root)).toList();
+    }
+
+    /** Tells for each repository, as soon as it is known, whether the configured recipients can open its current generation. */
+    public void standings(BiConsumer<KeysetStatus, List<RecipientStanding>> each) {
+        List<RecipientChoice> configured = await(context.keys().recipients());
+        KeysetAccess access = context.keysets(cluster);
+        for (KeyRoot root : roots()) {
+            KeysetStatus status = KeysetStatus.of(access, root);
+            each.accept(status, RecipientStanding.of(configured, status.recipients()));
+        }
+    }
+
+    public RotationReport rotate(Initialise.RecoveryKey recoveryKey) {
+        return rotation().run(roots(), recoveryKey);
+    }
+
+    public RotationReport changeRecipients(Initialise.RecoveryKey recoveryKey) {
+        return rotation().changeRecipients(roots(), recoveryKey);
+    }
+
+    public KeysetPruning.Pruned prune(RunMode mode) {
+        List<KeyRoot> roots = roots();
+        KeysetPruning pruning = new KeysetPruning(context.keysets(cluster));
+        return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots);
+    }
+
+    private KeysetRotation rotation() {
+        GenerationMaker maker = new GenerationMaker(await(context.keys().recipients()), context.clock(), context.cpu());
+        return new KeysetRotation(context.keysets(cluster), maker);
+    }
+
+    private List<KeyRoot> roots() {
+        return context.configuration().repositories(List.of()).stream()
+                .map(repository ->
+                        new KeyRoot(repository.name(), repository.requirement(), context.store(cluster, repository)))
+                .toList();
+    }
+}

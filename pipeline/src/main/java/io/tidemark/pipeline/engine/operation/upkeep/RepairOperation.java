@@ -1,0 +1,52 @@
+package io.tidemark.pipeline.engine.operation.upkeep;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.ExpireOperation;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.keys.TdeProviders.StandIns;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.repair.ConvertedWal;
+import io.tidemark.pipeline.maintenance.repair.LockExtension;
+import io.tidemark.pipeline.maintenance.repair.LockReport;
+import io.tidemark.pipeline.maintenance.repair.Repair;
+import io.tidemark.pipeline.maintenance.repair.RepairReport;
+import io.tidemark.pipeline.tde.PrincipalKeys;
+import java.time.Duration;
+import java.util.List;
+
+/** Removes what interrupted runs have left in the repositories of a cluster, and extends the locks of what has to stay. */
+public record RepairOperation(CommandContext context, ClusterSettings cluster) {
+    /** The result for one repository. */
+    public record Repaired(
+            @Json.Inline RepairReport report,
+            boolean dryRun,
+            @Json.Inline LockReport locks) {
+        public long refusedCount() {
+            return report.refusedCount() + locks.refusedCount();
+        }
+    }
+
+    /** @param olderThan uploads that began later are kept */
+    public Repaired run(RepositorySettings settings, Duration olderThan, RunMode mode) {
+        MarkWriter writer = ExpireOperation.writer(context);
+        PrincipalKeys principals =
+                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
+        try (Repository repository = await(context.open(cluster, settings))) {
+            RepairReport report = Repair.run(repository, olderThan, writer, mode);
+            // Extend the locks first. Reading WAL takes long and may fail.
+            LockReport locks = mode.isDryRun()
+                    ? new LockReport(repository.name(), 0, List.of(), 0)
+                    : LockExtension.run(repository, context.clock());
+            return new Repaired(
+                    report.and(ConvertedWal.run(repository, principals, context.events(), writer, mode)),
+                    mode.isDryRun(),
+                    locks);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.tidemark.pipeline.maintenance.change;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.Leftover;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Deletes from one repository and counts what it has deleted. A dry run only counts. If the store refuses to delete something, this is
+ * noted and the rest is still deleted.
+ */
+public final class Deletion {
+    private static final int AT_ONCE = 8;
+
+    private final Repository repository;
+    private final RunMode mode;
+    private final AtomicLong objects = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong leftovers = new AtomicLong();
+    private final Set<String> seenLeftovers = ConcurrentHashMap.newKeySet();
+    private final Remarks refused = new Remarks();
+
+    public Deletion(Repository repository, RunMode mode) {
+        this.repository = repository;
+        this.mode = mode;
+    }
+
+    /** Deletes the objects, several at a time, and waits until that is done. */
+    public void delete(Flux<StoredObject> listed) {
+        awaitDone(listed.flatMap(object -> deleting(object, List.of()), AT_ONCE));
+    }
+
+    /** Deletes one object when it is subscribed, and then its companions, which are not counted. */
+    public Mono<Void> deleting(StoredObject object, List<ObjectName> companions) {
+        Flux<Void> work = mode.isDryRun()
+                ? Flux.empty()
+                : Flux.just(object.name())
+                        .concatWith(Flux.fromIterable(companions))
+                        .transform(inTurn(repository.store()::delete, 1));
+        return work.then(Mono.<Void>fromRunnable(() -> {
+                    objects.incrementAndGet();
+                    bytes.addAndGet(object.sizeBytes());
+                }))
+                .onErrorResume(AccessRefused.class, why -> noted(object.name(), why));
+    }
+
+    /** Removes the rest of unfinished uploads. A leftover that is found several times is removed and counted once. */
+    public void discard(Flux<Leftover> found) {
+        awaitDone(found.filter(leftover -> seenLeftovers.add(leftover.id()))
+                .flatMap(this::discarding, AT_ONCE)
+                .onErrorResume(AccessRefused.class, why -> noted("leftovers of unfinished puts", why)));
+    }
+
+    private Mono<Void> discarding(Leftover leftover) {
+        Mono<Void> work = mode.isDryRun() ? Mono.empty() : repository.store().discard(leftover);
+        return work.then(Mono.<Void>fromRunnable(leftovers::incrementAndGet))
+                .onErrorResume(AccessRefused.class, why -> noted(leftover.description(), why));
+    }
+
+    private Mono<Void> noted(Object what, AccessRefused why) {
+        return Mono.fromRunnable(() -> refused.add(what, why.getMessage()));
+    }
+
+    public RunMode mode() {
+        return mode;
+    }
+
+    public long objects() {
+        return objects.get();
+    }
+
+    public long bytes() {
+        return bytes.get();
+    }
+
+    public long leftovers() {
+        return leftovers.get();
+    }
+
+    public Remarks refused() {
+        return refused;
+    }
+}

@@ -1,0 +1,73 @@
+package io.tidemark.pipeline.maintenance.change;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.PutReceipt;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.FrameStart;
+import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
+import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.ObjectName;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Puts the small objects that decide something: tombstones, holds, lists of expired WAL, and manifests of backups that are given up.
+ *
+ * @param tool Tidemark's name and version, stored with each object
+ */
+public record MarkWriter(Compress compress, String tool, Clock clock) {
+    /** Returns true if the object has this content now, and false if another process has put other content first. */
+    public boolean put(Repository repository, ObjectName name, String kind, byte[] content) {
+        PutReceipt receipt = await(repository.objects().put(name, body(kind, content, facts -> facts)));
+        if (receipt instanceof PutReceipt.Foreign foreign) {
+            throw new IntegrityFailed(name + " in " + repository + " is held by a foreign object: " + foreign.why());
+        }
+        return !(receipt instanceof PutReceipt.Conflict);
+    }
+
+    /**
+     * Gives up an interrupted backup: puts a manifest which says that there will be no backup of this label. If the backup still runs after
+     * all, it finds the name of its manifest taken and publishes nothing.
+     *
+     * @return false if another manifest was there first
+     */
+    public boolean giveUp(Repository repository, SystemIdentifier system, BackupLabel label, Node node) {
+        ManifestWriter writer = new ManifestWriter();
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        text.writeBytes(writer.line(new ManifestLine.Abandoned(label, node)));
+        text.writeBytes(ManifestLineWriter.write(writer.footer()));
+        SealedBody body = body(
+                "manifest",
+                text.toByteArray(),
+                facts -> facts.with("label", label.value())
+                        .with("backup", BackupKind.ABANDONED.toString())
+                        .with("node", node.toString())
+                        .with("frames", new ManifestFrames(List.of(new FrameStart(0, null))).json()));
+        PutReceipt receipt = await(repository.objects().put(ObjectNames.manifest(system, label), body));
+        // If the same text was there already, another repair has put it.
+        return receipt instanceof PutReceipt.Stored || receipt instanceof PutReceipt.AlreadyStored;
+    }
+
+    /** @param more adds to the metadata that every object has */
+    public SealedBody body(String kind, byte[] content, UnaryOperator<Facts> more) {
+        return SealedBody.ofBytes(
+                ByteBuffer.wrap(content),
+                digest -> more.apply(Facts.of(kind, digest, clock.instant(), tool)),
+                compress);
+    }
+}
