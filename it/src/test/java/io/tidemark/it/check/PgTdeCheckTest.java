@@ -1,10 +1,12 @@
 package io.tidemark.it.check;
 
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -127,10 +129,9 @@ final class PgTdeCheckTest {
                 () -> ConnectionSettings.parse(cluster.connection(server) + " dbname=postgres", Map.of()),
                 files,
                 Clock.systemUTC());
-        return requireNonNull(new TdeProbe(access, Mono.just(state()))
-                .findings()
-                .collectList()
-                .block(LIMIT));
+        CheckRun run = new CheckRun(Mono.just(state()), LIMIT, files);
+        run.add(TdeProbe.NAME, new TdeProbe(access, run.server()));
+        return awaitList(run.findings());
     }
 
     /** Returns a state that says that pg_tde is loaded, which this server cannot do. */

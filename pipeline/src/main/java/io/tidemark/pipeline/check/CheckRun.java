@@ -1,11 +1,16 @@
 package io.tidemark.pipeline.check;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -13,77 +18,56 @@ import reactor.core.scheduler.Scheduler;
 
 /** Runs all probes at the same time. Each one runs to its end, or until the deadline that they share. */
 public final class CheckRun {
-    private final List<Probe> probes;
+    private final List<Map.Entry<String, Probe>> probes = new ArrayList<>();
     private final Mono<ServerState> server;
     private final Duration deadline;
     private final Scheduler timer;
 
-    /**
-     * @param server asked only once, even if several probes need it
-     * @param deadline for all probes together
-     */
-    public CheckRun(List<Probe> probes, Mono<ServerState> server, Duration deadline, Scheduler timer) {
-        this.probes = List.copyOf(probes);
-        this.server = server;
+    /** @param deadline for all probes together */
+    public CheckRun(Mono<ServerState> server, Duration deadline, Scheduler timer) {
+        this.server = server.cache();
         this.deadline = deadline;
         this.timer = timer;
     }
 
+    /** Returns the state of the server. It is asked only once, even if several probes need it. */
+    public Mono<ServerState> server() {
+        return server;
+    }
+
+    /** @param name in the report, one or two words */
+    public void add(String name, Probe probe) {
+        probes.add(Map.entry(name, probe));
+    }
+
     /**
-     * Returns what the probes find, in the order of the probes. Nothing runs before the subscription. The flux never fails: an
+     * Returns what the probes find, in the order in which they were added. Nothing runs before the subscription. The flux never fails: an
      * error of a probe becomes its last finding. Cancelling ends all probes.
      */
     public Flux<Finding> findings() {
         return Flux.defer(() -> {
-            Mono<ServerState> once = server.cache();
             Mono<Long> end = Mono.delay(deadline, timer).cache();
             return Flux.fromIterable(probes)
-                    .flatMapSequential(probe -> within(end, probe, findings(probe, once)), Math.max(1, probes.size()));
+                    .flatMapSequential(
+                            probe -> until(end, probe.getKey(), probe.getValue()), Math.max(1, probes.size()));
         });
     }
 
-    private static Flux<Finding> findings(Probe probe, Mono<ServerState> server) {
-        if (probe instanceof Probe.Independent independent) {
-            return Flux.defer(independent::findings);
-        }
-        Probe.OfServer judging = (Probe.OfServer) probe;
-        return server.<Result>map(Result.Reached::new)
-                .onErrorResume(failure -> Mono.just(new Result.NotReached()))
-                .flatMapIterable(result -> result.judged(judging));
-    }
-
-    private Flux<Finding> within(Mono<Long> end, Probe probe, Flux<Finding> findings) {
+    /** The deadline is watched from outside, because a probe may hang in a call of the operating system. */
+    private Flux<Finding> until(Mono<Long> end, String name, Probe probe) {
         AtomicBoolean late = new AtomicBoolean();
-        return findings.takeUntilOther(end.doOnNext(now -> late.set(true)))
-                .concatWith(Flux.defer(() -> late.get() ? Flux.just(late(probe)) : Flux.empty()))
-                .onErrorResume(failure -> Flux.just(Finding.failed(probe.name(), failure)));
-    }
-
-    private Finding late(Probe probe) {
-        return Finding.failed(
-                probe.name(),
+        Flux<Finding> findings = Flux.create(sink -> sink.onDispose(sequential(() -> {
+                    probe.examine(new ProbeReport(name, sink::next));
+                    return name;
+                })
+                .subscribe(done -> {}, sink::error, sink::complete)));
+        Finding noAnswer = Finding.failed(
+                name,
                 FailureKind.DEADLINE,
                 "no answer within " + deadline.toSeconds() + " s",
                 "archiving would wait at the same place; to give check more time: --timeout");
-    }
-
-    /** Whether the server could be reached. */
-    private sealed interface Result {
-        List<Finding> judged(Probe.OfServer probe);
-
-        record Reached(ServerState state) implements Result {
-            @Override
-            public List<Finding> judged(Probe.OfServer probe) {
-                return probe.findings(state);
-            }
-        }
-
-        /** The probe for the connection reports the reason. */
-        record NotReached() implements Result {
-            @Override
-            public List<Finding> judged(Probe.OfServer probe) {
-                return List.of(Finding.skipped(probe.name(), "no connection to the server"));
-            }
-        }
+        return findings.takeUntilOther(end.doOnNext(now -> late.set(true)))
+                .concatWith(Mono.just(noAnswer).filter(any -> late.get()))
+                .onErrorResume(failure -> Flux.just(Finding.failed(name, failure)));
     }
 }

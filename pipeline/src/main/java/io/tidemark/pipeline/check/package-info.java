@@ -1,8 +1,8 @@
 /**
  * The command {@code check}: examines everything that archiving, backup and restore need.
- * Start with {@link io.tidemark.pipeline.check.Probes}, the list of all probes. The package {@code probe} defines what a probe and a
+ * Start with {@link CheckRun}; {@code engine.operation.CheckOperation} has the list of all probes. The package {@code probe} defines what a probe and a
  * finding are.
- * Flow: Probes -> CheckRun runs them at the same time, with one deadline -> findings in the order of the list -> the command's report.
+ * Flow: probes -> CheckRun runs them at the same time, with one deadline -> findings in the order of the list -> the command's report.
  * Never ends early because one probe fails: the error becomes a finding of this probe.
  */
 @NullMarked

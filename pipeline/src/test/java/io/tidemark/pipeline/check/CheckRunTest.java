@@ -1,18 +1,18 @@
 package io.tidemark.pipeline.check;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Probe;
-import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -21,45 +21,19 @@ final class CheckRunTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-
-    private CheckRun check(Mono<ServerState> server, Probe... probes) {
-        return new CheckRun(List.of(probes), server, DEADLINE, time);
-    }
-
-    private static Probe.Independent probe(String name, Flux<Finding> findings) {
-        return new Probe.Independent() {
-            @Override
-            public String name() {
-                return name;
-            }
-
-            @Override
-            public Flux<Finding> findings() {
-                return findings;
-            }
-        };
-    }
-
-    private static Probe.OfServer judging(String name) {
-        return new Probe.OfServer() {
-            @Override
-            public String name() {
-                return name;
-            }
-
-            @Override
-            public List<Finding> findings(ServerState server) {
-                throw new IllegalStateException("asked without a server");
-            }
-        };
-    }
+    private final AtomicInteger asked = new AtomicInteger();
+    private final CheckRun check = new CheckRun(
+            Mono.defer(() -> {
+                asked.incrementAndGet();
+                return Mono.error(new PostgresFailed("connection refused"));
+            }),
+            DEADLINE,
+            time);
 
     @Test
     void probeThatFails_becomesAFinding_andTheOthersStillRun() {
-        CheckRun check = check(
-                Mono.never(),
-                probe("first", Flux.error(new IllegalStateException("a bug"))),
-                probe("second", Flux.just(Finding.ok("second", "fine"))));
+        check.add("first", report -> awaitDone(Mono.error(new IllegalStateException("a bug"))));
+        check.add("second", report -> report.ok("fine"));
 
         StepVerifier.create(check.findings())
                 .assertNext(finding -> {
@@ -73,9 +47,9 @@ final class CheckRunTest {
 
     @Test
     void probeThatThrowsBeforeItRuns_becomesAFindingToo() {
-        CheckRun check = check(Mono.never(), probe("first", Flux.defer(() -> {
+        check.add("first", report -> {
             throw new IllegalArgumentException("no");
-        })));
+        });
 
         StepVerifier.create(check.findings())
                 .expectNextMatches(finding -> finding.failure() instanceof IllegalArgumentException)
@@ -84,27 +58,36 @@ final class CheckRunTest {
 
     @Test
     void findings_comeInTheProbesOrderAlthoughProbesRunSideBySide() {
-        CheckRun check = check(
-                Mono.never(),
-                probe("slow", Mono.delay(Duration.ofSeconds(9), time).thenMany(Flux.just(Finding.ok("slow", "")))),
-                probe("fast", Flux.just(Finding.ok("fast", ""))));
+        CompletableFuture<String> fastHasReported = new CompletableFuture<>();
+        check.add("slow", report -> report.ok(fastHasReported.join()));
+        check.add("fast", report -> {
+            report.ok("");
+            fastHasReported.complete("");
+        });
 
         StepVerifier.create(check.findings().map(Finding::probe))
-                .then(() -> time.advanceTimeBy(Duration.ofSeconds(9)))
                 .expectNext("slow", "fast")
                 .verifyComplete();
     }
 
     @Test
     void probeThatHangs_endsAtTheDeadline_andKeepsItsEarlierFindings() {
-        CheckRun check = check(
-                Mono.never(),
-                probe("hangs", Flux.just(Finding.ok("hangs", "so far")).concatWith(Flux.never())),
-                probe("other", Flux.just(Finding.ok("other", ""))));
+        CompletableFuture<Thread> other = new CompletableFuture<>();
+        check.add("hangs", report -> {
+            report.ok("so far");
+            awaitDone(Mono.never());
+        });
+        check.add("other", report -> {
+            report.ok("");
+            other.complete(Thread.currentThread());
+        });
 
         StepVerifier.create(check.findings())
                 .expectNext(Finding.ok("hangs", "so far"))
-                .then(() -> time.advanceTimeBy(DEADLINE))
+                .then(() -> {
+                    assertThatCode(() -> other.join().join()).doesNotThrowAnyException();
+                    time.advanceTimeBy(DEADLINE);
+                })
                 .assertNext(finding -> {
                     assertThat(finding.probe()).isEqualTo("hangs");
                     assertThat(finding.kind()).isEqualTo(FailureKind.DEADLINE);
@@ -116,13 +99,11 @@ final class CheckRunTest {
 
     @Test
     void unreachableServer_isAskedOnce_andItsProbesAreSkipped() {
-        AtomicInteger asked = new AtomicInteger();
-        Mono<ServerState> server = Mono.defer(() -> {
-            asked.incrementAndGet();
-            return Mono.error(new PostgresFailed("connection refused"));
-        });
+        for (String name : List.of("role", "wal_level")) {
+            check.add(name, report -> report.withServer(check.server(), known -> report.ok("asked without a server")));
+        }
 
-        StepVerifier.create(check(server, judging("role"), judging("wal_level")).findings())
+        StepVerifier.create(check.findings())
                 .expectNext(Finding.skipped("role", "no connection to the server"))
                 .expectNext(Finding.skipped("wal_level", "no connection to the server"))
                 .verifyComplete();

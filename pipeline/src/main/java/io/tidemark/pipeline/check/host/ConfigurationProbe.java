@@ -1,48 +1,48 @@
 package io.tidemark.pipeline.check.host;
 
-import io.tidemark.pipeline.check.probe.Finding;
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.failure.FailureKind;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Reports what is configured and where it comes from. It does not check whether others can write the file: reading the
- * configuration has already checked that, and fails before any probe runs.
- */
-public final class ConfigurationProbe implements Probe.Independent {
+ * configuration has already checked that, and fails before any probe runs. */
+public record ConfigurationProbe(
+        EffectiveConfiguration effective, ClusterSettings cluster, List<RepositorySettings> repositories)
+        implements Probe {
     /** The line number after a file's name. */
     private static final Pattern IN_FILE = Pattern.compile(":[0-9]+$");
 
-    private final EffectiveConfiguration effective;
-    private final ClusterSettings cluster;
-    private final List<RepositorySettings> repositories;
-
-    public ConfigurationProbe(
-            EffectiveConfiguration effective, ClusterSettings cluster, List<RepositorySettings> repositories) {
-        this.effective = effective;
-        this.cluster = cluster;
-        this.repositories = List.copyOf(repositories);
-    }
-
-    @Override
-    public String name() {
-        return "configuration";
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return Flux.defer(() -> Flux.fromIterable(looked()));
+    /**
+     * Checks whether a service takes the backups that are scheduled.
+     *
+     * @param taking whether a service on this host takes backups of the cluster
+     */
+    public static void schedule(ProbeReport report, ClusterSettings cluster, Mono<Boolean> taking) {
+        if (await(taking)) {
+            report.ok("the service takes the scheduled backups");
+        } else {
+            report.fail(
+                    FailureKind.USAGE,
+                    "backups are scheduled in cluster." + cluster.name()
+                            + ".backup, and no service of this user takes them",
+                    "start the service (deploy/systemd/tidemark.service), or remove the schedule and run"
+                            + " `tidemark backup` from cron");
+        }
     }
 
     /** Returns when the configuration file was last written; the epoch if there is none. Blocks. */
@@ -58,44 +58,37 @@ public final class ConfigurationProbe implements Probe.Independent {
                 .orElse(Instant.EPOCH);
     }
 
-    private List<Finding> looked() {
-        List<Finding> findings = new ArrayList<>();
-        findings.add(Finding.ok(
-                name(),
-                "cluster \"" + cluster.name() + "\", "
-                        + repositories.stream()
-                                .map(repository -> "repository \"" + repository.name() + "\""
-                                        + (repository.required() ? "" : " (optional)"))
-                                .collect(Collectors.joining(", "))
-                        + ", from " + origins()));
+    @Override
+    public void examine(ProbeReport report) {
+        report.ok("cluster \"" + cluster.name() + "\", "
+                + repositories.stream()
+                        .map(repository -> "repository \"" + repository.name() + "\""
+                                + (repository.required() ? "" : " (optional)"))
+                        .collect(Collectors.joining(", "))
+                + ", from " + origins());
         effective
                 .remarks()
-                .forEach(remark -> findings.add(
-                        Finding.warning(name(), remark, "rename the variable, or remove it from the environment")));
+                .forEach(remark -> report.warn(remark, "rename the variable, or remove it from the environment"));
         if (repositories.stream().noneMatch(RepositorySettings::required)) {
-            findings.add(Finding.warning(
-                    name(),
+            report.warn(
                     "no repository is required: a segment counts as archived when it is in any of them",
-                    "repository." + repositories.get(0).name() + ".required: true"));
+                    "repository." + repositories.get(0).name() + ".required: true");
         }
         Path dataDirectory = cluster.dataDirectory();
         if (dataDirectory == null) {
-            findings.add(Finding.warning(
-                    name(),
+            report.warn(
                     "cluster." + cluster.name()
                             + ".data-directory is not configured: archive-push can find it only by its"
                             + " working directory",
-                    "cluster." + cluster.name() + ".data-directory: what SHOW data_directory says"));
+                    "cluster." + cluster.name() + ".data-directory: what SHOW data_directory says");
         } else {
             repositories.stream()
                     .filter(repository -> repository.place() instanceof RepositoryPlace.Directory place
                             && place.directory().startsWith(dataDirectory))
-                    .forEach(repository -> findings.add(Finding.warning(
-                            name(),
+                    .forEach(repository -> report.warn(
                             "repository \"" + repository.name() + "\" is in the data directory whose backups it holds",
-                            "move it to another disk, or better, to another machine")));
+                            "move it to another disk, or better, to another machine"));
         }
-        return findings;
     }
 
     private String origins() {

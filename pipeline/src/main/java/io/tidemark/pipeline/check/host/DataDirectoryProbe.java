@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
-import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -18,116 +17,89 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * Checks whether the configured data directory belongs to the server, who owns it, and whether its configuration files would
  * prevent the next start.
+ *
+ * @param principals finds the principal keys of pg_tde
+ * @param keyServices KMIP servers that may know more about these keys
+ * @param user the operating system user of this process
  */
-public final class DataDirectoryProbe implements Probe.Independent {
-    private final ClusterSettings cluster;
-    private final Mono<ServerState> server;
-    private final String user;
-    private final Scheduler files;
-    private final TdeFindings tde;
-
-    /**
-     * @param principals finds the principal keys of pg_tde
-     * @param keyServices KMIP servers that may know more about these keys
-     * @param user the operating system user of this process
-     */
-    public DataDirectoryProbe(
-            ClusterSettings cluster,
-            Mono<ServerState> server,
-            PrincipalKeys principals,
-            List<KmipService> keyServices,
-            String user,
-            Clock clock,
-            Scheduler files) {
-        this.cluster = cluster;
-        this.server = server;
-        this.user = user;
-        this.files = files;
-        this.tde = new TdeFindings(
-                cluster,
-                principals,
-                keyServices,
-                Path.of("/dev/shm"),
-                new KeysInMemory(Path.of("/proc")),
-                clock,
-                files);
-    }
+public record DataDirectoryProbe(
+        ClusterSettings cluster,
+        Mono<ServerState> server,
+        PrincipalKeys principals,
+        List<KmipService> keyServices,
+        String user,
+        Clock clock,
+        Scheduler files)
+        implements Probe {
 
     @Override
-    public String name() {
-        return "data directory";
-    }
-
-    @Override
-    public Flux<Finding> findings() {
+    public void examine(ProbeReport report) {
         Path directory = cluster.dataDirectory();
         if (directory == null) {
-            return Flux.just(Finding.skipped(name(), "none is configured"));
+            report.skip("none is configured");
+            return;
         }
-        return Known.ofAnother(server)
-                .publishOn(files)
-                .flatMapMany(state -> Flux.fromIterable(looked(directory, state.orElse(null)))
-                        .concatWith(tde.of(directory, state.orElse(null))));
+        ServerState state = Probe.known(server).orElse(null);
+        look(report, directory, state);
+        new TdeFindings(
+                        cluster,
+                        principals,
+                        keyServices,
+                        Path.of("/dev/shm"),
+                        new KeysInMemory(Path.of("/proc")),
+                        clock,
+                        files)
+                .examine(directory, state, report::add);
     }
 
-    private List<Finding> looked(Path directory, @Nullable ServerState state) {
-        List<Finding> findings = new ArrayList<>();
+    private void look(ProbeReport report, Path directory, @Nullable ServerState state) {
         try {
             ClusterIdentity known = ClusterIdentity.read(directory);
-            sameSystem(directory, known, state, findings);
-            ownFile(directory, findings);
-            configuration(directory, state, findings);
+            sameSystem(directory, known, state, report);
+            ownFile(directory, report);
+            configuration(directory, state, report);
         } catch (NoSuchFileException none) {
-            findings.add(Finding.failed(
-                    name(),
+            report.fail(
                     FailureKind.USAGE,
                     directory + " is no data directory: it has no " + PgControl.PATH,
-                    "cluster." + cluster.name() + ".data-directory: what SHOW data_directory says"));
+                    "cluster." + cluster.name() + ".data-directory: what SHOW data_directory says");
         } catch (IOException failure) {
-            findings.add(Finding.failed(
-                    name(),
+            report.fail(
                     FailureKind.USAGE,
                     directory + " cannot be read: " + SystemWords.of(failure),
-                    "run check as the server's operating system user, as PostgreSQL runs archive_command"));
+                    "run check as the server's operating system user, as PostgreSQL runs archive_command");
         } catch (TidemarkException refused) {
-            findings.add(Finding.failed(name(), refused));
+            report.fail(refused);
         }
-        return findings;
     }
 
-    private void sameSystem(
-            Path directory, ClusterIdentity known, @Nullable ServerState state, List<Finding> findings) {
+    private void sameSystem(Path directory, ClusterIdentity known, @Nullable ServerState state, ProbeReport report) {
         String ours = Long.toUnsignedString(known.systemIdentifier());
         Long served = state == null ? null : state.systemIdentifier();
         if (state != null && served != null && served != known.systemIdentifier()) {
-            findings.add(Finding.failed(
-                    name(),
+            report.fail(
                     FailureKind.INTEGRITY,
                     directory + " is of system " + ours + ", the server at " + state.where() + " of system "
                             + Long.toUnsignedString(served),
-                    "connection and data-directory of cluster." + cluster.name() + " must be of one cluster"));
+                    "connection and data-directory of cluster." + cluster.name() + " must be of one cluster");
             return;
         }
         String said = state == null ? null : state.setting("data_directory").orElse(null);
         if (said != null && isElsewhere(directory, Path.of(said))) {
-            findings.add(Finding.warning(
-                    name(),
+            report.warn(
                     "the server's data directory is " + said + ", configured is " + directory + " of the same system",
-                    "cluster." + cluster.name() + ".data-directory: " + said));
+                    "cluster." + cluster.name() + ".data-directory: " + said);
             return;
         }
-        findings.add(
-                Finding.ok(name(), directory + " of system " + ours + (served == null ? "" : ", the server's own")));
+        report.ok(directory + " of system " + ours + (served == null ? "" : ", the server's own"));
     }
 
     /** The server may be on another host. Then its path means nothing here. */
@@ -139,26 +111,24 @@ public final class DataDirectoryProbe implements Probe.Independent {
         }
     }
 
-    private void ownFile(Path directory, List<Finding> findings) throws IOException {
+    private void ownFile(Path directory, ProbeReport report) throws IOException {
         String owner = Files.getOwner(directory).getName();
         if (!owner.equals(user)) {
-            findings.add(Finding.warning(
-                    name(),
+            report.warn(
                     "it belongs to " + owner + ", and check runs as " + user
                             + ": so check cannot tell whether PostgreSQL can run Tidemark",
                     "run check as " + owner + ", as whom PostgreSQL runs archive_command: runuser -u "
-                            + ShellWord.of(owner) + " -- tidemark check"));
+                            + ShellWord.of(owner) + " -- tidemark check");
         }
     }
 
-    private void configuration(Path directory, @Nullable ServerState state, List<Finding> findings) throws IOException {
+    private void configuration(Path directory, @Nullable ServerState state, ProbeReport report) throws IOException {
         if (Files.exists(directory.resolve("recovery.conf"))) {
-            findings.add(Finding.failed(
-                    name(),
+            report.fail(
                     FailureKind.USAGE,
                     directory + " has a recovery.conf: no server from PostgreSQL 12 on starts with it",
                     "move its settings into postgresql.conf and make standby.signal (with standby_mode = on) or recovery.signal"
-                            + " first, then rename it: without such a file a standby starts as a second primary"));
+                            + " first, then rename it: without such a file a standby starts as a second primary");
         }
         int major = state == null ? 0 : state.majorVersion();
         String main = state == null ? null : state.setting("config_file").orElse(null);
@@ -169,9 +139,9 @@ public final class DataDirectoryProbe implements Probe.Independent {
                 Files.exists(directory.resolve("recovery.signal")) || Files.exists(directory.resolve("standby.signal"));
         for (Path file : paths) {
             ServerConfiguration read = ServerConfiguration.read(file);
-            findings.addAll(ServerFiles.judged("settings", read, major));
+            ServerFiles.judged("settings", read, major).forEach(report::add);
             if (!recovers) {
-                findings.addAll(LeftTarget.judged("settings", read));
+                LeftTarget.judged("settings", read).forEach(report::add);
             }
         }
     }

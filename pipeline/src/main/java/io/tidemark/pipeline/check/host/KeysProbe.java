@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.check.host;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.KeyFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -16,58 +17,51 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Checks whether each configured key can be fetched, whether key files have a safe mode, and whether the public half of the
- * recovery key is readable.
- */
-public final class KeysProbe implements Probe.Independent {
+ * recovery key is readable. */
+public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Probe {
     private static final byte[] NO_SECRET = "tidemark check".getBytes(StandardCharsets.US_ASCII);
 
-    private final KeySettings settings;
-    private final ConfiguredKeys keys;
-
-    public KeysProbe(KeySettings settings, ConfiguredKeys keys) {
-        this.settings = settings;
-        this.keys = keys;
-    }
-
     @Override
-    public String name() {
-        return "keys";
-    }
-
-    @Override
-    public Flux<Finding> findings() {
+    public void examine(ProbeReport report) {
         if (settings.providers().isEmpty() && settings.recoveryKey() == null) {
-            return Flux.just(Finding.failed(
-                    name(),
-                    FailureKind.USAGE,
-                    "no key is configured",
-                    "keys.provider.box.file: /etc/tidemark/box.key"));
+            report.fail(FailureKind.USAGE, "no key is configured", "keys.provider.box.file: /etc/tidemark/box.key");
+            return;
         }
-        return Flux.concat(Flux.fromIterable(keys.wanted()).transform(inTurn(this::fetched)), recipients());
+        keys.wanted().forEach(wanted -> tryKey(report, wanted));
+        report.attempt(() -> {
+            int count = await(keys.recipients()).size();
+            if (count == 0) {
+                report.warn(
+                        "keys.recipients is empty: `tidemark keys rotate` does not know which keys may open the"
+                                + " keyset",
+                        "list the providers and the recovery key's public half under keys.recipients");
+            } else {
+                report.ok(count + (count == 1 ? " recipient is" : " recipients are") + " configured");
+            }
+        });
     }
 
-    private Mono<Finding> fetched(ConfiguredKeys.WantedKey wanted) {
+    private void tryKey(ProbeReport report, ConfiguredKeys.WantedKey wanted) {
         KeyWrapper wrapper = wanted.wrapper();
-        Mono<Finding> tried = wrapper == null
-                ? Mono.usingWhen(
-                        wanted.provider().fetch(wanted.key()),
-                        key -> Mono.just(found(wanted, key)),
-                        key -> Mono.fromRunnable(key::close))
-                : encrypted(wanted, wrapper);
-        return tried.onErrorResume(failure -> Mono.just(
-                isOthers(wanted, failure)
-                        ? Finding.ok(
-                                name(),
-                                "provider \"" + wanted.provider().name()
-                                        + "\": a key ring with several keys, none of them"
-                                        + " named in keys.recipients: it serves pg_tde's keys")
-                        : Finding.failed(name(), failure)));
+        try {
+            if (wrapper != null) {
+                tryAtServer(report, wanted, wrapper);
+                return;
+            }
+            try (FetchedKey key = await(wanted.provider().fetch(wanted.key()))) {
+                report.add(found(report.probe(), wanted, key));
+            }
+        } catch (RuntimeException failure) {
+            if (isOthers(wanted, failure)) {
+                report.ok("provider \"" + wanted.provider().name() + "\": a key ring with several keys, none of them"
+                        + " named in keys.recipients: it serves pg_tde's keys");
+            } else {
+                report.fail(failure);
+            }
+        }
     }
 
     /**
@@ -83,60 +77,41 @@ public final class KeysProbe implements Probe.Independent {
     }
 
     /** Tries a key that never leaves its server: the server encrypts a text that is not secret, and decrypts it again. */
-    private Mono<Finding> encrypted(ConfiguredKeys.WantedKey wanted, KeyWrapper wrapper) {
-        return Mono.using(
-                () -> SecretBytes.copyOf(NO_SECRET),
-                secret -> wrapper.wrap(wanted.key(), secret, NO_SECRET)
-                        .flatMap(wrapped -> Mono.usingWhen(
-                                wrapper.unwrap(KeyReference.of(wrapped.key()), wrapped.bytes(), NO_SECRET),
-                                opened -> Mono.just(atServer(wanted, opened.matches(secret))),
-                                opened -> Mono.fromRunnable(opened::close))),
-                SecretBytes::close);
-    }
-
-    private Finding atServer(ConfiguredKeys.WantedKey wanted, boolean same) {
+    private static void tryAtServer(ProbeReport report, ConfiguredKeys.WantedKey wanted, KeyWrapper wrapper) {
         String text =
                 "provider \"" + wanted.provider().name() + "\": " + wanted.key().described();
-        return same
-                ? Finding.ok(name(), text + " encrypts and decrypts at its server")
-                : Finding.failed(
-                        name(),
+        try (SecretBytes secret = SecretBytes.copyOf(NO_SECRET);
+                SecretBytes opened = await(wrapper.wrap(wanted.key(), secret, NO_SECRET)
+                        .flatMap(wrapped ->
+                                wrapper.unwrap(KeyReference.of(wrapped.key()), wrapped.bytes(), NO_SECRET)))) {
+            if (opened.matches(secret)) {
+                report.ok(text + " encrypts and decrypts at its server");
+            } else {
+                report.fail(
                         FailureKind.KEYS,
                         text + " decrypts to something else than was encrypted",
                         "the server is broken: do not encrypt under its keys");
+            }
+        }
     }
 
-    private Finding found(ConfiguredKeys.WantedKey wanted, FetchedKey key) {
+    private static Finding found(String probe, ConfiguredKeys.WantedKey wanted, FetchedKey key) {
         String named = wanted.key().key() == null ? "a key" : wanted.key().described();
         String text = "provider \"" + wanted.provider().name() + "\": " + named + " of "
                 + key.bytes().length() + " bytes";
         if (key.state() == KeyState.NOT_KEPT && KeyFile.isOfDigits(key.bytes())) {
             return Finding.warning(
-                    name(),
+                    probe,
                     "provider \"" + wanted.provider().name() + "\": its key file " + KeyFile.OF_DIGITS,
                     "make another key, name it in keys.recipients, then `tidemark keys rotate`");
         }
         return switch (key.state()) {
-            case NOT_KEPT, PRE_ACTIVE, ACTIVE -> Finding.ok(name(), text);
+            case NOT_KEPT, PRE_ACTIVE, ACTIVE -> Finding.ok(probe, text);
             case DEACTIVATED, COMPROMISED ->
                 Finding.warning(
-                        name(),
+                        probe,
                         text + " is " + key.state().word() + ": nothing new is encrypted under it",
                         "name another key in keys.recipients, then `tidemark keys rotate`");
         };
-    }
-
-    private Mono<Finding> recipients() {
-        return keys.recipients()
-                .map(List::size)
-                .map(count -> count == 0
-                        ? Finding.warning(
-                                name(),
-                                "keys.recipients is empty: `tidemark keys rotate` does not know which keys may open the"
-                                        + " keyset",
-                                "list the providers and the recovery key's public half under keys.recipients")
-                        : Finding.ok(
-                                name(), count + (count == 1 ? " recipient is" : " recipients are") + " configured"))
-                .onErrorResume(failure -> Mono.just(Finding.failed(name(), failure)));
     }
 }

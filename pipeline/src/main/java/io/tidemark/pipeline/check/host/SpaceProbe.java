@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.check.host;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
@@ -11,22 +11,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
-/** Checks the free space: in a repository for the next backup, and under {@code pg_wal} for WAL that waits. */
-public final class SpaceProbe implements Probe.Independent {
+/** Checks the free space: in a repository for the next backup, and under {@code pg_wal} for WAL that waits.
+ *
+ * @param what the place, for people
+ * @param need the space that should be free; empty if it is not known
+ */
+public record SpaceProbe(String what, Path directory, Mono<Need> need) implements Probe {
+    public static final String NAME = "space";
+
     private static final long MIB = 1 << 20;
     /** With less than this, the next push may fail: a few segments and their temporary files would not fit. */
     private static final long LEAST_BYTES = 128 * MIB;
 
     private static final long LEAST_INODES = 1000;
-
-    private final String what;
-    private final Path directory;
-    private final Mono<Need> need;
-    private final Scheduler files;
 
     /**
      * The space that should be free.
@@ -35,34 +34,18 @@ public final class SpaceProbe implements Probe.Independent {
      */
     public record Need(long bytes, String why) {}
 
-    /**
-     * @param what the place, for people
-     * @param need the space that should be free; empty if it is not known
-     */
-    public SpaceProbe(String what, Path directory, Mono<Need> need, Scheduler files) {
-        this.what = what;
-        this.directory = directory;
-        this.need = need;
-        this.files = files;
-    }
-
     @Override
-    public String name() {
-        return "space";
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return Known.ofAnother(need).publishOn(files).map(this::looked).flux();
+    public void examine(ProbeReport report) {
+        report.add(looked(Probe.known(need)));
     }
 
     private Finding looked(Optional<Need> wanted) {
         try {
             return Files.isDirectory(directory)
                     ? judged(Space.of(directory), wanted)
-                    : Finding.skipped(name(), what + ": " + directory + " is not on this machine, or not there");
+                    : Finding.skipped(NAME, what + ": " + directory + " is not on this machine, or not there");
         } catch (IOException failure) {
-            return Finding.skipped(name(), what + ": " + directory + ": " + SystemWords.of(failure));
+            return Finding.skipped(NAME, what + ": " + directory + ": " + SystemWords.of(failure));
         }
     }
 
@@ -72,23 +55,23 @@ public final class SpaceProbe implements Probe.Independent {
         OptionalLong inodes = space.freeInodes();
         if (space.freeBytes() < LEAST_BYTES || inodes.isPresent() && inodes.getAsLong() == 0) {
             return Finding.failed(
-                    name(),
+                    NAME,
                     FailureKind.STORE,
                     where + " is full: " + free + inodes(inodes),
                     "make room now: archiving stops, and then PostgreSQL, when pg_wal is full too");
         }
         if (inodes.isPresent() && inodes.getAsLong() < LEAST_INODES) {
             return Finding.warning(
-                    name(), where + ": " + free + inodes(inodes), "each WAL segment takes an inode: make room");
+                    NAME, where + ": " + free + inodes(inodes), "each WAL segment takes an inode: make room");
         }
         if (wanted.isPresent() && space.freeBytes() < wanted.get().bytes()) {
             return Finding.warning(
-                    name(),
+                    NAME,
                     where + ": " + free + ", " + wanted.get().why() + " "
                             + WaitingWal.size(wanted.get().bytes()),
                     "make room before the next one");
         }
-        return Finding.ok(name(), where + ": " + free + inodes(inodes));
+        return Finding.ok(NAME, where + ": " + free + inodes(inodes));
     }
 
     private static String inodes(OptionalLong free) {

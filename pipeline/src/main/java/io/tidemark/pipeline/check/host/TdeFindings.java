@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.check.host;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -35,6 +38,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -44,8 +48,19 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Checks whether the principal keys of a server's pg_tde can be fetched from here, and whether pg_tde's own archive tools have
  * left decrypted WAL in shared memory.
+ *
+ * @param keyServices the configured KMIP servers
+ * @param sharedMemory {@code /dev/shm}, where Percona's archive wrappers write decrypted WAL
+ * @param memory checks the limits of the server, if it runs on this host
  */
-final class TdeFindings {
+record TdeFindings(
+        ClusterSettings cluster,
+        PrincipalKeys principals,
+        List<KmipService> keyServices,
+        Path sharedMemory,
+        KeysInMemory memory,
+        Clock clock,
+        Scheduler files) {
     private static final String NAME = "pg_tde";
 
     /**
@@ -53,78 +68,49 @@ final class TdeFindings {
      */
     private static final Duration RUNNING = Duration.ofMinutes(5);
 
-    private final ClusterSettings cluster;
-    private final PrincipalKeys principals;
-    private final List<KmipService> keyServices;
-    private final Path sharedMemory;
-    private final KeysInMemory memory;
-    private final Clock clock;
-    private final Scheduler files;
-
     /**
-     * @param keyServices the configured KMIP servers
-     * @param sharedMemory {@code /dev/shm}, where Percona's archive wrappers write decrypted WAL
-     * @param memory checks the limits of the server, if it runs on this host
-     */
-    TdeFindings(
-            ClusterSettings cluster,
-            PrincipalKeys principals,
-            List<KmipService> keyServices,
-            Path sharedMemory,
-            KeysInMemory memory,
-            Clock clock,
-            Scheduler files) {
-        this.cluster = cluster;
-        this.principals = principals;
-        this.keyServices = List.copyOf(keyServices);
-        this.sharedMemory = sharedMemory;
-        this.memory = memory;
-        this.clock = clock;
-        this.files = files;
-    }
-
-    /**
-     * Returns no findings if pg_tde is not used.
+     * Finds nothing if pg_tde is not used.
      *
      * @param server the state of the server on this directory; null if it was not reached
      */
-    Flux<Finding> of(Path dataDirectory, @Nullable ServerState server) {
-        return Flux.concat(
-                // This comes first and does not depend on the other checks, because such a server is destroying
-                // relations right now.
-                orFailed(unloaded(dataDirectory, server).flux()),
-                orFailed(new TdeDirectory(dataDirectory, files)
-                        .read(Scope.WAL)
+    void examine(Path dataDirectory, @Nullable ServerState server, Consumer<Finding> findings) {
+        ProbeReport report = new ProbeReport(NAME, findings);
+        // This comes first and does not depend on the other checks, because such a server is destroying relations right
+        // now.
+        if (server != null) {
+            orFailed(
+                    report,
+                    () -> UnloadedTde.finding(NAME, dataDirectory, server).ifPresent(report::add));
+        }
+        orFailed(
+                report,
+                () -> awaitOptional(new TdeDirectory(dataDirectory, files).read(Scope.WAL))
                         .filter(TdeFiles::hasKeys)
-                        .flatMapMany(found -> orFailed(keys(found))
-                                .concatWith(Mono.fromCallable(() -> missing(dataDirectory, found))
-                                        .subscribeOn(files)
-                                        .flatMap(Mono::justOrEmpty))
-                                .concatWith(inMemory(dataDirectory))
-                                .concatWith(Mono.fromCallable(() -> RewoundNode.finding(NAME, dataDirectory))
-                                        .subscribeOn(files)))),
-                Mono.fromCallable(this::leftovers).subscribeOn(files).flatMapIterable(findings -> findings));
+                        .ifPresent(found -> {
+                            orFailed(report, () -> keys(report, found));
+                            missing(dataDirectory, found).ifPresent(report::add);
+                            inMemory(dataDirectory).forEach(report::add);
+                            report.add(RewoundNode.finding(NAME, dataDirectory));
+                        }));
+        leftovers().forEach(report::add);
     }
 
-    private static Flux<Finding> orFailed(Flux<Finding> findings) {
-        return findings.onErrorResume(TidemarkException.class, failure -> Flux.just(Finding.failed(NAME, failure)));
+    private static void orFailed(ProbeReport report, Runnable steps) {
+        try {
+            steps.run();
+        } catch (TidemarkException failure) {
+            report.fail(failure);
+        }
     }
 
-    private Mono<Finding> unloaded(Path dataDirectory, @Nullable ServerState server) {
-        return server == null
-                ? Mono.empty()
-                : Mono.fromCallable(() -> UnloadedTde.finding(NAME, dataDirectory, server))
-                        .subscribeOn(files)
-                        .flatMap(Mono::justOrEmpty);
-    }
-
-    private Flux<Finding> inMemory(Path dataDirectory) {
-        return Mono.fromCallable(() -> RunningServer.on(dataDirectory)
-                        .map(server -> memory.findings(NAME, server))
-                        .orElse(List.of()))
-                .subscribeOn(files)
-                .onErrorResume(IOException.class, notTold -> Mono.empty())
-                .flatMapIterable(findings -> findings);
+    private List<Finding> inMemory(Path dataDirectory) {
+        try {
+            return RunningServer.on(dataDirectory)
+                    .map(server -> memory.findings(NAME, server))
+                    .orElse(List.of());
+        } catch (IOException notTold) {
+            return List.of();
+        }
     }
 
     /**
@@ -149,34 +135,26 @@ final class TdeFindings {
                         "put them there, as on the other nodes; or `tidemark tde change-provider` while it is down"));
     }
 
-    private Flux<Finding> keys(TdeFiles found) {
+    private void keys(ProbeReport report, TdeFiles found) {
         if (cluster.tde().state() == TdeSettings.State.OFF) {
-            return Flux.just(Finding.warning(
-                    NAME,
+            report.warn(
                     "pg_tde has keys, but the configuration says to ignore them: encrypted WAL will not be archived",
-                    "cluster." + cluster.name() + ".tde.state: auto"));
+                    "cluster." + cluster.name() + ".tde.state: auto");
+            return;
         }
+        Map<String, PrincipalKeyUse> uses;
         // Opening works without the relations' keys: each key file names the principal key that it needs.
-        return new KeyOpening(principals.orNone()).open(found, Scope.FULL).flatMapMany(opened -> {
-            try (opened) {
-                return Flux.fromIterable(judged(opened)).concatWith(endangered(found, opened.principals()));
-            }
-        });
-    }
-
-    /**
-     * Finds keys that can be fetched today but will become unusable. For example, if the key server renews a key under the same
-     * name, pg_tde cannot start with the new one.
-     */
-    private Flux<Finding> endangered(TdeFiles found, Map<String, PrincipalKeyUse> uses) {
+        try (var opened = await(new KeyOpening(principals.orNone()).open(found, Scope.FULL))) {
+            judged(opened).forEach(report::add);
+            uses = opened.principals();
+        }
         Map<String, String> fileByKey = new TreeMap<>();
         uses.forEach((file, use) -> {
             if (use.id() != null) {
                 fileByKey.putIfAbsent(use.id(), file);
             }
         });
-        return Flux.fromIterable(fileByKey.entrySet())
-                .transform(inTurn(key -> endangered(found, key.getValue(), key.getKey(), uses), 1));
+        fileByKey.forEach((id, file) -> awaitEach(endangered(found, file, id, uses), report::add));
     }
 
     private Flux<Finding> endangered(TdeFiles found, String file, String id, Map<String, PrincipalKeyUse> uses) {

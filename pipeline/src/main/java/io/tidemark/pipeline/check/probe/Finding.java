@@ -4,8 +4,11 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
+import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Exceptions;
 
 /**
  * One line in the report of {@code check}.
@@ -70,12 +73,22 @@ public record Finding(
      * text names its class.
      */
     public static Finding failed(String probe, Throwable failure) {
-        return new Finding(Verdict.FAIL, probe, text(failure), hint(failure), null, failure);
+        return failed(probe, "", failure);
     }
 
     /** @param where comes before the error's message */
-    public static Finding failed(String probe, String where, Throwable failure) {
+    public static Finding failed(String probe, String where, Throwable thrown) {
+        // A wait wraps checked exceptions. The finding is about what the store or the server has signalled.
+        Throwable failure = thrown instanceof UncheckedIOException io
+                        && Objects.equals(io.getMessage(), io.getCause().getMessage())
+                ? io.getCause()
+                : Exceptions.unwrap(thrown);
         return new Finding(Verdict.FAIL, probe, where + text(failure), hint(failure), null, failure);
+    }
+
+    /** Returns the same finding with another hint. */
+    public Finding withHint(String other) {
+        return new Finding(verdict, probe, text, other, kind, failure, figures);
     }
 
     /** Returns the same finding with the numbers in its text. */

@@ -1,28 +1,30 @@
 package io.tidemark.pipeline.check.probe;
 
-import java.util.List;
-import reactor.core.publisher.Flux;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
 
 /**
- * Examines one thing that archiving, backup or restore needs. There are two kinds: an {@link Independent} probe looks by
- * itself, and an {@link OfServer} probe judges the state of the server, which is read only once.
+ * Examines one thing that archiving, backup or restore needs. A probe has a thread of its own, so it may wait and read files.
  *
- * <p>A probe returns at least one finding. An error needs no handling here: {@code CheckRun} turns it into a finding. If a probe
- * creates something for a test, it removes that again, also when it is cancelled.
+ * <p>An error needs no handling here: {@code CheckRun} turns it into a finding. If a probe creates something for a test, it removes that
+ * again, also when it is cancelled.
  */
-public sealed interface Probe {
+@FunctionalInterface
+public interface Probe {
+    void examine(ProbeReport report);
 
-    /** Returns the name in the report, one or two words. */
-    String name();
-
-    /** A probe that reads files, repositories or a server itself. */
-    non-sealed interface Independent extends Probe {
-        /** Returns the findings in order. Nothing happens before the subscription. */
-        Flux<Finding> findings();
+    /** Returns a fact; empty if it is missing or asking for it failed. Another probe reports the reason. */
+    static <T> Optional<T> known(Mono<T> asked) {
+        return awaitOptional(asked.onErrorComplete());
     }
 
-    /** A probe that only judges the state of the server. It does no I/O. */
-    non-sealed interface OfServer extends Probe {
-        List<Finding> findings(ServerState server);
+    /** Waits for a clean-up, even after a cancellation. It needs no limit of its own: the report ends at the deadline of the check. */
+    static void cleanUp(Publisher<?> work) {
+        awaitCleanUp(Duration.ofDays(365), work);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.check.recovery;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,8 +9,8 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
@@ -24,150 +24,109 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Checks for each repository whether it can restore the cluster to now, and otherwise how far a restore gets. */
-public final class RecoveryProbe implements Probe.Independent {
-    private static final String NAME = "restore";
-
-    private final Mono<SystemIdentifier> system;
-    private final List<CheckedRepository> repositories;
-    private final ClusterSettings cluster;
-    private final Clock clock;
-
-    /** @param system of the server or of the data directory. If it is empty, the system with the newest backup is checked */
-    public RecoveryProbe(
-            Mono<SystemIdentifier> system, List<CheckedRepository> repositories, ClusterSettings cluster, Clock clock) {
-        this.cluster = cluster;
-        this.clock = clock;
-        this.system = system;
-        this.repositories = List.copyOf(repositories);
-    }
+/** Checks for each repository whether it can restore the cluster to now, and otherwise how far a restore gets.
+ *
+ * @param system of the server or of the data directory. If it is empty, the system with the newest backup is checked
+ */
+public record RecoveryProbe(
+        Mono<SystemIdentifier> system, List<CheckedRepository> repositories, ClusterSettings cluster, Clock clock)
+        implements Probe {
 
     @Override
-    public String name() {
-        return NAME;
+    public void examine(ProbeReport report) {
+        SystemIdentifier known = Probe.known(system).orElse(null);
+        repositories.forEach(
+                checked -> checked.examine(report, (weighing, opened) -> examine(weighing, checked, opened, known)));
     }
 
-    @Override
-    public Flux<Finding> findings() {
-        return Known.ofAnother(system)
-                .flatMapMany(known -> Flux.fromIterable(repositories)
-                        .transform(inTurn(
-                                checked -> checked.findings(NAME, opened -> of(checked, opened, known.orElse(null))),
-                                1)));
-    }
-
-    private Flux<Finding> of(CheckedRepository checked, Repository opened, @Nullable SystemIdentifier known) {
-        return checked.inventory()
-                .flatMapMany(info -> span(RestoreSource.of(opened), known)
-                        .flatMap(span -> inUse(opened, info, span).map(inUse -> judged(checked, info, span, inUse)))
-                        .defaultIfEmpty(judged(checked, info, null))
-                        .flatMapIterable(findings -> findings));
+    private void examine(
+            ProbeReport report, CheckedRepository checked, Repository opened, @Nullable SystemIdentifier known) {
+        RootInfo info = await(checked.inventory());
+        Span span = span(RestoreSource.of(opened), known);
+        TimelinesInUse inUse = info.systems().stream()
+                .filter(one -> span != null && one.system().equals(span.system()))
+                .findFirst()
+                .map(one -> TimelinesInUse.of(opened, one))
+                .orElse(TimelinesInUse.NO_CHOICE);
+        if (inUse.isUndecided()) {
+            TimelineId newest = inUse.newest().orElseThrow();
+            report.fail(
+                    FailureKind.INTEGRITY,
+                    checked + ": " + ParallelTimelines.summary(newest, inUse.parallel()) + "; "
+                            + inUse.parallel().get(0),
+                    ParallelTimelines.hint(newest, inUse.parallel()));
+        } else {
+            judge(report, checked, info, span);
+        }
+        inUse.stillWritten()
+                .forEach(
+                        text -> report.warn(
+                                checked + ": " + text,
+                                "a restore leaves these commits out. Stop the server that writes them; or, if it is production: tidemark timeline --abandon N --undo"));
     }
 
     /**
      * Finds the range of moments that can be restored. If the listing shows a gap, it is read a second time: a listing that
      * runs while segments are stored may show a new segment without an older one. Only a gap in both listings is real.
      */
-    private static Mono<Span> span(RestoreSource source, @Nullable SystemIdentifier known) {
-        return sequential(() -> source.span(known).orElse(null))
-                .flatMap(first -> first.gaps() == 0
-                        ? Mono.just(first)
-                        : sequential(() -> source.span(known).orElse(null))
-                                .map(again -> again.missing().stream().anyMatch(first.missing()::contains)
-                                        ? again
-                                        : again.withoutGaps()));
-    }
-
-    private static Mono<TimelinesInUse> inUse(Repository opened, RootInfo info, Span span) {
-        return Mono.justOrEmpty(info.systems().stream()
-                        .filter(one -> one.system().equals(span.system()))
-                        .findFirst())
-                .flatMap(one -> sequential(() -> TimelinesInUse.of(opened, one)))
-                .defaultIfEmpty(TimelinesInUse.NO_CHOICE);
-    }
-
-    private List<Finding> judged(CheckedRepository checked, RootInfo info, Span span, TimelinesInUse inUse) {
-        List<Finding> findings = new ArrayList<>();
-        if (inUse.isUndecided()) {
-            TimelineId newest = inUse.newest().orElseThrow();
-            findings.add(Finding.failed(
-                    NAME,
-                    FailureKind.INTEGRITY,
-                    checked + ": " + ParallelTimelines.summary(newest, inUse.parallel()) + "; "
-                            + inUse.parallel().get(0),
-                    ParallelTimelines.hint(newest, inUse.parallel())));
-        } else {
-            findings.addAll(judged(checked, info, span));
+    private static @Nullable Span span(RestoreSource source, @Nullable SystemIdentifier known) {
+        Span first = source.span(known).orElse(null);
+        if (first == null || first.gaps() == 0) {
+            return first;
         }
-        inUse.stillWritten()
-                .forEach(
-                        text -> findings.add(
-                                Finding.warning(
-                                        NAME,
-                                        checked + ": " + text,
-                                        "a restore leaves these commits out. Stop the server that writes them; or, if it is production: tidemark timeline --abandon N --undo")));
-        return findings;
+        return source.span(known)
+                .map(again ->
+                        again.missing().stream().anyMatch(first.missing()::contains) ? again : again.withoutGaps())
+                .orElse(null);
     }
 
-    private List<Finding> judged(CheckedRepository checked, RootInfo info, @Nullable Span span) {
-        List<Finding> findings = new ArrayList<>();
+    private void judge(ProbeReport report, CheckedRepository checked, RootInfo info, @Nullable Span span) {
         List<WalSegmentName> missing = span == null ? List.of() : span.missing();
-        Instant until = span == null ? null : span.until();
-        if (span == null || until == null) {
-            findings.add(Finding.warning(
-                    NAME,
+        if (span == null || span.until() == null) {
+            report.warn(
                     checked
                             + " has no backup from which a restore of this cluster could begin: WAL alone restores nothing",
-                    "tidemark backup"));
+                    "tidemark backup");
         } else if (missing.isEmpty()) {
-            findings.add(whole(checked, span));
+            report.add(whole(report.probe(), checked, span));
         } else {
-            findings.add(
-                    weighed(
-                            checked,
-                            Finding.failed(
-                                    NAME,
-                                    FailureKind.INTEGRITY,
-                                    checked + ": no restore gets beyond " + at(until) + ", for WAL is missing: "
-                                            + OlderGaps.named(info, missing.get(0))
-                                            + (missing.size() > 1 ? ", and more behind that" : ""),
-                                    "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
-                                            + " for the missing segments: tidemark copy --to " + checked.name()
-                                            + " brings what another repository has; tidemark archive-push stores one that is still in pg_wal")));
+            // For an optional repository this is only a warning, because a restore can use a required one instead.
+            boolean spare = checked.requirement() == Requirement.OPTIONAL
+                    && repositories.stream().anyMatch(one -> one.requirement() == Requirement.REQUIRED);
+            (spare ? report.changing(Finding::asWarning) : report)
+                    .fail(
+                            FailureKind.INTEGRITY,
+                            checked + ": no restore gets beyond " + at(span.until()) + ", for WAL is missing: "
+                                    + OlderGaps.named(info, missing.get(0))
+                                    + (missing.size() > 1 ? ", and more behind that" : ""),
+                            "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
+                                    + " for the missing segments: tidemark copy --to " + checked.name()
+                                    + " brings what another repository has; tidemark archive-push stores one that is still in pg_wal");
         }
-        findings.addAll(OlderGaps.of(NAME, checked, info, missing));
-        return findings;
+        OlderGaps.of(report.probe(), checked, info, missing).forEach(report::add);
     }
 
-    private Finding whole(CheckedRepository checked, Span span) {
+    private Finding whole(String probe, CheckedRepository checked, Span span) {
         Instant now = clock.instant();
         Duration age = Duration.between(Objects.requireNonNullElse(span.lastBackup(), now), now);
         Duration allowed = BackupAge.allowed(cluster, now);
         String text = checked + " can restore any moment from " + at(span.from()) + " to " + at(span.until())
                 + "; the last backup ended " + WaitingWal.time(age.isNegative() ? Duration.ZERO : age) + " ago";
         Finding finding = age.compareTo(allowed) <= 0
-                ? Finding.ok(NAME, text)
+                ? Finding.ok(probe, text)
                 : Finding.warning(
-                        NAME,
+                        probe,
                         text + ", and should be at most " + WaitingWal.time(allowed) + " old",
                         "tidemark backup; find out why none was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
                                 + " mail). Where backups are to be rarer: cluster." + cluster.name()
                                 + ".backup.max-age");
         return finding.with(Map.of("backupAgeSeconds", age.toSeconds(), "backupMaxAgeSeconds", allowed.toSeconds()));
-    }
-
-    /** Weakens a failure of an optional repository to a warning, because a restore can use a required one instead. */
-    private Finding weighed(CheckedRepository checked, Finding failure) {
-        boolean others = repositories.stream().anyMatch(one -> one.requirement() == Requirement.REQUIRED);
-        return checked.requirement() == Requirement.OPTIONAL && others ? failure.asWarning() : failure;
     }
 
     private static String at(@Nullable Instant time) {

@@ -1,87 +1,68 @@
 package io.tidemark.pipeline.check.recovery;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.UtcTime;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 
 /**
  * Checks whether two servers wrote different WAL for the same timeline. A restore then needs to know which of the two it should
- * follow.
- */
-public final class RivalsProbe implements Probe.Independent {
+ * follow. */
+public record RivalsProbe(CheckedRepository checked) implements Probe {
     private static final String HINT =
             "a server was set back in time, as by a snapshot of its machine, or two servers archive one timeline. Find out whose"
                     + " rows are right: tidemark restore --dry-run shows both branches, and restores either one, whole, with --branch. A"
                     + " server whose WAL is refused archives again once it is promoted to a new timeline; then take a backup of it."
                     + " Delete nothing: both are needed to compare";
 
-    private final CheckedRepository checked;
-
-    public RivalsProbe(CheckedRepository checked) {
-        this.checked = checked;
-    }
-
     @Override
-    public String name() {
-        return "rivals";
+    public void examine(ProbeReport report) {
+        checked.examine(report, (weighing, repository) -> judge(weighing, await(checked.inventory())));
     }
 
-    @Override
-    public Flux<Finding> findings() {
-        return checked.findings(name(), repository -> checked.inventory().flatMapIterable(this::findings));
-    }
-
-    private List<Finding> findings(RootInfo info) {
-        List<Finding> findings = new ArrayList<>();
+    private void judge(ProbeReport report, RootInfo info) {
         for (Inventory system : info.systems()) {
             for (RivalWal rivals : system.rivalWal()) {
                 String text = checked + ": " + text(rivals, system.segmentSize());
-                findings.add(judged(system, rivals, text));
+                List<Header> backups = backups(system);
+                if (isOnTheWay(system, rivals)) {
+                    report.fail(FailureKind.INTEGRITY, text, HINT);
+                } else if (!backups.isEmpty() && backups.stream().noneMatch(backup -> beginsBefore(backup, rivals))) {
+                    report.ok(text + "; every backup is later");
+                } else {
+                    report.warn(text, HINT);
+                }
             }
             long others = system.rivals()
                     - system.rivalWal().stream()
                             .mapToLong(rivals -> rivals.refused().segments())
                             .sum();
             if (others > 0 && system.rivalWal().isEmpty()) {
-                findings.add(Finding.warning(
-                        name(),
+                report.warn(
                         checked + ": " + others + " files under " + system.system()
                                 + "/rival/, none of them a segment, came with other content than the one stored under their name",
-                        HINT));
+                        HINT);
             }
         }
-        if (findings.isEmpty()) {
-            findings.add(Finding.ok(name(), checked + ": no WAL was written twice"));
+        if (report.isEmpty()) {
+            report.ok(checked + ": no WAL was written twice");
         }
-        return findings;
-    }
-
-    private Finding judged(Inventory system, RivalWal rivals, String text) {
-        if (isOnTheWay(system, rivals)) {
-            return Finding.failed(name(), FailureKind.INTEGRITY, text, HINT);
-        }
-        List<Header> backups = backups(system);
-        return !backups.isEmpty() && backups.stream().noneMatch(backup -> beginsBefore(backup, rivals))
-                ? Finding.ok(name(), text + "; every backup is later")
-                : Finding.warning(name(), text, HINT);
     }
 
     private static List<Header> backups(Inventory system) {

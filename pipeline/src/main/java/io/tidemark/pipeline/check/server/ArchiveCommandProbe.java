@@ -3,7 +3,6 @@ package io.tidemark.pipeline.check.server;
 import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.host.ShellLine;
@@ -15,26 +14,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Compares {@code archive_command} with the command that fits this configuration, and looks for mistakes in it. */
-final class ArchiveCommandProbe implements Probe.OfServer {
+record ArchiveCommandProbe(ExpectedCommand expected) {
+    static final String NAME = "archive_command";
     private static final String DEFAULT_CONFIGURATION = "/etc/tidemark/tidemark.yaml";
 
-    private final ExpectedCommand expected;
-
-    ArchiveCommandProbe(ExpectedCommand expected) {
-        this.expected = expected;
-    }
-
-    @Override
-    public String name() {
-        return "archive_command";
-    }
-
-    @Override
-    public List<Finding> findings(ServerState server) {
-        String command = server.setting(name()).orElse("");
+    List<Finding> findings(ServerState server) {
+        String command = server.setting(NAME).orElse("");
         if (command.equals("(disabled)")) {
             return List.of(
-                    Finding.skipped(name(), "the server does not tell it while archive_mode is off", expected.sql()));
+                    Finding.skipped(NAME, "the server does not tell it while archive_mode is off", expected.sql()));
         }
         if (command.isBlank()) {
             return List.of(failed("empty: nothing is archived, and WAL stays in pg_wal until the disk is full"));
@@ -48,7 +36,7 @@ final class ArchiveCommandProbe implements Probe.OfServer {
         Called called = Called.of(ShellLine.parse(command).words(), expected.launcher());
         return called == null
                 ? List.of(Finding.failed(
-                        name(),
+                        NAME,
                         FailureKind.USAGE,
                         quoted(command) + " archives elsewhere, not with Tidemark",
                         expected.sql() + " (the present tool then gets no further WAL, and can restore nothing later)"))
@@ -56,7 +44,7 @@ final class ArchiveCommandProbe implements Probe.OfServer {
     }
 
     private Finding failed(String text) {
-        return Finding.failed(name(), FailureKind.USAGE, text, expected.sql());
+        return Finding.failed(NAME, FailureKind.USAGE, text, expected.sql());
     }
 
     private List<Finding> compared(String command, Called called) {
@@ -70,15 +58,15 @@ final class ArchiveCommandProbe implements Probe.OfServer {
         String ours = expected.configuration();
         if (ours != null && called.set().isEmpty() && !isSame(Path.of(ours), Path.of(configuration))) {
             findings.add(Finding.warning(
-                    name(), quoted(command) + " reads " + configuration + ", this check read " + ours, expected.sql()));
+                    NAME, quoted(command) + " reads " + configuration + ", this check read " + ours, expected.sql()));
         }
         if (!isSame(expected.launcher(), Path.of(called.launcher()))) {
             findings.add(Finding.warning(
-                    name(),
+                    NAME,
                     "it runs " + called.launcher() + ", this check is of " + expected.launcher(),
                     "run check with the Tidemark that the server runs, or: " + expected.sql()));
         }
-        return findings.isEmpty() ? List.of(Finding.ok(name(), command)) : findings;
+        return findings.isEmpty() ? List.of(Finding.ok(NAME, command)) : findings;
     }
 
     /** The server may be on another host. Then its paths mean nothing here, and count as equal. */

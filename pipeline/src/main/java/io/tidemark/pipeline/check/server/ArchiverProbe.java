@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.postgres.ArchiverState;
@@ -13,15 +15,18 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
  * Checks whether the server's archiver keeps up: how much WAL waits, for how long, and when the disk of {@code pg_wal} would be
  * full.
+ *
+ * @param waiting the files that wait for the archiver; fails or is empty if neither the server nor this host can tell
+ * @param freeBytes on the file system of pg_wal; empty if it is not on this host
  */
-public final class ArchiverProbe implements Probe.Independent {
-    private static final String NAME = "archiver";
+public record ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, Mono<Long> freeBytes, Clock clock)
+        implements Probe {
+    public static final String NAME = "archiver";
 
     /** On a busy server, a few files wait for a moment. */
     private static final long MANY_FILES = 8;
@@ -34,32 +39,13 @@ public final class ArchiverProbe implements Probe.Independent {
     private static final Duration DISK_LASTS = Duration.ofHours(4);
     private static final Duration WAITS_WHILE_DISK_FILLS = Duration.ofMinutes(5);
 
-    private final Mono<ServerState> server;
-    private final Mono<WaitingWal> waiting;
-    private final Mono<Long> freeBytes;
-    private final Clock clock;
-
-    /**
-     * @param waiting the files that wait for the archiver; fails or is empty if neither the server nor this host can tell
-     * @param freeBytes on the file system of pg_wal; empty if it is not on this host
-     */
-    public ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, Mono<Long> freeBytes, Clock clock) {
-        this.server = server;
-        this.waiting = waiting;
-        this.freeBytes = freeBytes;
-        this.clock = clock;
-    }
-
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return Mono.zip(Known.ofAnother(server), Known.ofAnother(waiting), Known.ofAnother(freeBytes))
-                .map(all -> judged(all.getT1().map(ServerState::archiver), all.getT2(), all.getT3(), clock.instant()))
-                .flux();
+    public void examine(ProbeReport report) {
+        var known = await(Mono.zip(
+                server.onErrorComplete().singleOptional(),
+                waiting.onErrorComplete().singleOptional(),
+                freeBytes.onErrorComplete().singleOptional()));
+        report.add(judged(known.getT1().map(ServerState::archiver), known.getT2(), known.getT3(), clock.instant()));
     }
 
     /** @param ours this host's time, used if the server did not answer */

@@ -1,62 +1,49 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.wal.KnownPostgres;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Checks whether the server can be reached, with which role, and whether its version is supported. */
-public final class ConnectionProbe implements Probe.Independent {
-    private final ClusterSettings cluster;
-    private final Mono<ServerState> server;
-
-    public ConnectionProbe(ClusterSettings cluster, Mono<ServerState> server) {
-        this.cluster = cluster;
-        this.server = server;
-    }
+public record ConnectionProbe(ClusterSettings cluster, Mono<ServerState> server) implements Probe {
+    public static final String NAME = "connection";
 
     @Override
-    public String name() {
-        return "connection";
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return server.map(this::judged)
-                .onErrorResume(failure -> Mono.just(failed(failure)))
-                .flux();
+    public void examine(ProbeReport report) {
+        try {
+            report.add(judged(await(server)));
+        } catch (RuntimeException failure) {
+            Finding told = Finding.failed(NAME, failure);
+            report.add(told.hint() != null ? told : told.withHint(hint(failure)));
+        }
     }
 
     Finding judged(ServerState state) {
         String reached = "PostgreSQL " + state.version() + " at " + state.where() + " as " + state.role();
         if (state.majorVersion() < KnownPostgres.OLDEST) {
             return Finding.failed(
-                    name(),
+                    NAME,
                     FailureKind.POSTGRES,
                     reached + ": this version of Tidemark knows " + KnownPostgres.RANGE,
                     "upgrade the server: the PostgreSQL project no longer fixes this version, or soon will not");
         }
         if (KnownPostgres.isNewer(state.majorVersion())) {
             return Finding.warning(
-                    name(),
+                    NAME,
                     reached + ": this version of Tidemark knows " + KnownPostgres.RANGE
                             + ". It archives the server's WAL, but verifies only what is written as in those: the headers of"
                             + " pages, and records up to the first of another form. It takes no base backup",
                     "upgrade Tidemark");
         }
-        return Finding.ok(name(), reached + (state.isStandby() ? ", a standby" : ""));
-    }
-
-    private Finding failed(Throwable failure) {
-        Finding told = Finding.failed(name(), failure);
-        return told.hint() != null
-                ? told
-                : new Finding(told.verdict(), told.probe(), told.text(), hint(failure), told.kind(), told.failure());
+        return Finding.ok(NAME, reached + (state.isStandby() ? ", a standby" : ""));
     }
 
     /** Returns the SQL for a role only if the server refused the login. Source: PostgreSQL 17, Appendix A, class 28. */

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -11,7 +13,6 @@ import io.tidemark.pipeline.wal.WalFileName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import reactor.core.publisher.Flux;
 
 /**
  * The file that the server archived last. If that was recently, and no setting has changed since then, this file proves that
@@ -44,24 +45,19 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
     }
 
     /** Checks whether the repository has the file and can open it. */
-    Flux<Finding> in(String probe, CheckedRepository repository) {
-        return repository.findings(
-                probe,
-                opened -> StoredFile.find(opened.store(), system, file)
-                        .flatMap(name -> opened.objects().facts(name))
-                        .map(facts -> Finding.ok(
-                                probe,
-                                file + ", archived " + WaitingWal.time(age) + " ago, is in " + repository
-                                        + " and opens; so no segment was switched"))
-                        .defaultIfEmpty(missing(probe, repository)));
-    }
-
-    private Finding missing(String probe, CheckedRepository repository) {
-        return Finding.failed(
-                probe,
-                FailureKind.POSTGRES,
-                file + " is not in " + repository + ", although archive_command reported success "
-                        + WaitingWal.time(age) + " ago",
-                "does archive_command use this repository? If it does, run SELECT pg_switch_wal(); and check again");
+    void lookUp(ProbeReport report, CheckedRepository repository) {
+        repository.examine(report, (weighing, opened) -> {
+            if (awaitOptional(StoredFile.find(opened.store(), system, file).flatMap(opened.objects()::facts))
+                    .isPresent()) {
+                weighing.ok(file + ", archived " + WaitingWal.time(age) + " ago, is in " + repository
+                        + " and opens; so no segment was switched");
+            } else {
+                weighing.fail(
+                        FailureKind.POSTGRES,
+                        file + " is not in " + repository + ", although archive_command reported success "
+                                + WaitingWal.time(age) + " ago",
+                        "does archive_command use this repository? If it does, run SELECT pg_switch_wal(); and check again");
+            }
+        });
     }
 }

@@ -1,52 +1,34 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SystemIdentification;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
  * Checks whether the server accepts a replication connection, which a base backup needs, and whether this connection leads to
- * the same server.
- */
-public final class ReplicationProbe implements Probe.Independent {
-    private static final String NAME = "replication";
-
-    private final ServerAccess access;
-    private final Mono<ServerState> server;
-
-    public ReplicationProbe(ServerAccess access, Mono<ServerState> server) {
-        this.access = access;
-        this.server = server;
-    }
+ * the same server. */
+public record ReplicationProbe(ServerAccess access, Mono<ServerState> server) implements Probe {
+    public static final String NAME = "replication";
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return Known.ofAnother(server)
-                .flatMap(state -> state.map(this::tried)
-                        .orElseGet(() -> Mono.just(Finding.skipped(NAME, "no connection to the server"))))
-                .flux();
-    }
-
-    private Mono<Finding> tried(ServerState state) {
-        return Mono.usingWhen(
-                        access.connect(SessionMode.REPLICATION),
-                        PostgresConnection::identifySystem,
-                        PostgresConnection::close)
-                .map(system -> judged(state, system))
-                .onErrorResume(PostgresFailed.class, refused -> Mono.just(refused(state, refused)));
+    public void examine(ProbeReport report) {
+        report.withServer(server, state -> {
+            try {
+                access.with(
+                        SessionMode.REPLICATION,
+                        connection -> report.add(judged(state, await(connection.identifySystem()))));
+            } catch (PostgresFailed refused) {
+                report.add(refused(state, refused));
+            }
+        });
     }
 
     static Finding judged(ServerState state, SystemIdentification system) {
@@ -69,10 +51,7 @@ public final class ReplicationProbe implements Probe.Independent {
     static Finding refused(ServerState state, PostgresFailed refused) {
         Finding told = Finding.failed(NAME, refused);
         // Without an SQLSTATE, the refusal did not come from the server.
-        return refused.sqlState().isEmpty() && told.hint() != null
-                ? told
-                : new Finding(
-                        told.verdict(), told.probe(), told.text(), hint(state, refused), told.kind(), told.failure());
+        return refused.sqlState().isEmpty() && told.hint() != null ? told : told.withHint(hint(state, refused));
     }
 
     /** Chooses the hint by the SQLSTATE, if there is one. Source: PostgreSQL 17, Appendix A. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -10,8 +11,6 @@ import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
-import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * A restore point that was created, and its place in the WAL.
@@ -34,26 +33,22 @@ record RestorePoint(String name, WalSegmentName segment, WalSegmentSize size) {
      *
      * @param name letters, digits and hyphens
      */
-    static Mono<RestorePoint> set(PostgresConnection connection, String name, ServerState state) {
-        long bytes = state.number("wal_segment_size").orElse(WalSegmentSize.DEFAULT.bytes());
-        WalSegmentSize size = new WalSegmentSize((int) bytes);
-        return connection
-                .query("SELECT lsn, pg_catalog.pg_walfile_name(lsn) AS file FROM pg_catalog.pg_create_restore_point('"
-                        + name + "') AS lsn")
-                .mapNotNull(result -> whole(result.single(), name, size))
-                .repeatWhenEmpty(ATTEMPTS, again -> again)
-                .onErrorMap(
-                        IllegalStateException.class,
-                        never -> new PostgresFailed(
-                                "no restore point of " + ATTEMPTS + " lies on one page of WAL", never));
-    }
-
-    private static @Nullable RestorePoint whole(QueryResult.Row row, String name, WalSegmentSize size) {
-        Lsn end = Lsn.parse(requireNonNull(row.text("lsn")));
-        TimelineId timeline =
-                WalSegmentName.parse(requireNonNull(row.text("file"))).timeline();
-        Lsn last = end.plus(-1);
-        return isOnOnePage(end) ? new RestorePoint(name, WalSegmentName.of(timeline, last, size), size) : null;
+    static RestorePoint set(PostgresConnection connection, String name, ServerState state) {
+        WalSegmentSize size =
+                new WalSegmentSize((int) state.number("wal_segment_size").orElse(WalSegmentSize.DEFAULT.bytes()));
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            QueryResult.Row row = await(connection.query(
+                            "SELECT lsn, pg_catalog.pg_walfile_name(lsn) AS file FROM pg_catalog.pg_create_restore_point('"
+                                    + name + "') AS lsn"))
+                    .single();
+            Lsn end = Lsn.parse(requireNonNull(row.text("lsn")));
+            TimelineId timeline =
+                    WalSegmentName.parse(requireNonNull(row.text("file"))).timeline();
+            if (isOnOnePage(end)) {
+                return new RestorePoint(name, WalSegmentName.of(timeline, end.plus(-1), size), size);
+            }
+        }
+        throw new PostgresFailed("no restore point of " + ATTEMPTS + " lies on one page of WAL");
     }
 
     static boolean isOnOnePage(Lsn end) {

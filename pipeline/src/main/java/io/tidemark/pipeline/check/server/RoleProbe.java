@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Grant;
-import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.util.ArrayList;
@@ -13,28 +12,24 @@ import java.util.Set;
 /**
  * Checks whether the role may do what backup (REPLICATION) and check (the rest) need. A role without further rights is enough.
  */
-final class RoleProbe implements Probe.OfServer {
+final class RoleProbe {
     private static final Set<Grant> FOR_CHECK =
             EnumSet.of(Grant.READ_SETTINGS, Grant.READ_STATISTICS, Grant.SWITCH_WAL, Grant.CREATE_RESTORE_POINT);
 
-    @Override
-    public String name() {
-        return "role";
-    }
+    private RoleProbe() {}
 
-    @Override
-    public List<Finding> findings(ServerState server) {
+    static List<Finding> findings(String name, ServerState server) {
         String role = RoleSql.identifier(server.role());
         if (server.may(Grant.SUPERUSER)) {
             return List.of(Finding.ok(
-                    name(),
+                    name,
                     role + " is a superuser, which is more than Tidemark needs. A role of its own: "
                             + RoleSql.whole("tidemark", server.database())));
         }
         List<Finding> findings = new ArrayList<>();
         if (!server.may(Grant.REPLICATION)) {
             findings.add(Finding.failed(
-                    name(),
+                    name,
                     FailureKind.POSTGRES,
                     role + " lacks REPLICATION, without which there is no base backup",
                     RoleSql.missing(server.role(), server.database(), EnumSet.of(Grant.REPLICATION))));
@@ -43,12 +38,12 @@ final class RoleProbe implements Probe.OfServer {
         lacking.removeIf(server::may);
         if (!lacking.isEmpty()) {
             findings.add(Finding.warning(
-                    name(),
+                    name,
                     role + " lacks " + words(lacking) + ", without which check can examine less",
                     RoleSql.missing(server.role(), server.database(), lacking)));
         }
         if (findings.isEmpty()) {
-            findings.add(Finding.ok(name(), role + " may do what backup and check need, and no more"));
+            findings.add(Finding.ok(name, role + " may do what backup and check need, and no more"));
         }
         return findings;
     }

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.check.server;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
@@ -11,6 +13,7 @@ import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import java.time.Clock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -63,15 +66,29 @@ public final class ServerAccess {
                 row.epoch("oldest"));
     }
 
-    /** Opens a connection, which the subscriber must close. */
-    Mono<PostgresConnection> connect(SessionMode mode) {
-        return Mono.fromSupplier(settings).subscribeOn(files).flatMap(known -> client.connect(known, mode));
+    /** Runs the steps of a probe on a connection of their own. */
+    void with(SessionMode mode, Consumer<PostgresConnection> steps) {
+        with(connect(mode), steps);
     }
 
-    /** Opens an SQL connection to another database, which the subscriber must close. */
-    Mono<PostgresConnection> connectTo(String database) {
-        return Mono.fromSupplier(settings)
-                .subscribeOn(files)
-                .flatMap(known -> client.connect(known.withDatabase(database), SessionMode.SQL));
+    /** Does the same with an SQL connection to another database. */
+    void with(String database, Consumer<PostgresConnection> steps) {
+        with(
+                Mono.fromSupplier(settings)
+                        .flatMap(known -> client.connect(known.withDatabase(database), SessionMode.SQL)),
+                steps);
+    }
+
+    private static void with(Mono<PostgresConnection> connecting, Consumer<PostgresConnection> steps) {
+        PostgresConnection connection = await(connecting);
+        try {
+            steps.accept(connection);
+        } finally {
+            Probe.cleanUp(connection.close());
+        }
+    }
+
+    private Mono<PostgresConnection> connect(SessionMode mode) {
+        return Mono.fromSupplier(settings).subscribeOn(files).flatMap(known -> client.connect(known, mode));
     }
 }

@@ -1,49 +1,94 @@
 package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.host.ShellLine;
 import io.tidemark.pipeline.host.ShellWord;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 
 /** Judges the server's settings on which archiving, backup and restore depend. Does no I/O. */
 public final class SettingProbes {
     private static final String RELOAD = "; SELECT pg_reload_conf();";
 
+    private static final Duration MOST_SKEW = Duration.ofSeconds(5);
+
     private SettingProbes() {}
 
-    /** Returns the probes, in the order in which an administrator would go through the settings. */
-    public static List<Probe> all(ExpectedCommand archiveCommand) {
-        return List.of(
-                new RoleProbe(),
-                probe("archive_mode", SettingProbes::archiveMode),
-                probe("wal_level", SettingProbes::walLevel),
-                probe("archive_library", SettingProbes::archiveLibrary),
-                new ArchiveCommandProbe(archiveCommand),
-                new RestoreCommandProbe(),
-                probe("archive_timeout", SettingProbes::archiveTimeout),
-                probe("full_page_writes", SettingProbes::fullPageWrites),
-                probe("fsync", SettingProbes::fsync),
-                probe("max_wal_senders", SettingProbes::walSenders),
-                probe("data checksums", SettingProbes::dataChecksums),
-                new StandbyProbe(),
-                new ClockProbe());
+    /** Returns the judges by the names of their probes, in the order in which an administrator would go through the settings. */
+    public static Map<String, BiFunction<String, ServerState, List<Finding>>> all(ExpectedCommand archiveCommand) {
+        Map<String, BiFunction<String, ServerState, List<Finding>>> all = new LinkedHashMap<>();
+        all.put("role", RoleProbe::findings);
+        all.put("archive_mode", one(SettingProbes::archiveMode));
+        all.put("wal_level", one(SettingProbes::walLevel));
+        all.put("archive_library", one(SettingProbes::archiveLibrary));
+        all.put(ArchiveCommandProbe.NAME, (name, server) -> new ArchiveCommandProbe(archiveCommand).findings(server));
+        all.put("restore_command", SettingProbes::restoreCommand);
+        all.put("archive_timeout", one(SettingProbes::archiveTimeout));
+        all.put("full_page_writes", one(SettingProbes::fullPageWrites));
+        all.put("fsync", one(SettingProbes::fsync));
+        all.put("max_wal_senders", one(SettingProbes::walSenders));
+        all.put("data checksums", one(SettingProbes::dataChecksums));
+        all.put("recovery", one(SettingProbes::standby));
+        all.put("clock", one(SettingProbes::clock));
+        return all;
     }
 
-    private static Probe probe(String name, BiFunction<String, ServerState, Finding> judgement) {
-        return new Probe.OfServer() {
-            @Override
-            public String name() {
-                return name;
-            }
+    private static BiFunction<String, ServerState, List<Finding>> one(BiFunction<String, ServerState, Finding> judge) {
+        return judge.andThen(List::of);
+    }
 
-            @Override
-            public List<Finding> findings(ServerState server) {
-                return List.of(judgement.apply(name, server));
-            }
-        };
+    /** Looks for mistakes in {@code restore_command}, if one is set. Tidemark's restore writes its own. */
+    private static List<Finding> restoreCommand(String name, ServerState server) {
+        String hint = "tidemark restore writes it; for a standby: restore_command = "
+                + "'tidemark archive-get %f \"%p\"', with the path and options of archive_command";
+        String command = server.setting(name).orElse("");
+        if (command.isBlank()) {
+            return List.of(Finding.ok(name, "not set"));
+        }
+        List<String> faults = CommandLint.ofRestore(command);
+        if (!faults.isEmpty()) {
+            return faults.stream()
+                    .map(fault -> Finding.failed(name, FailureKind.USAGE, "'" + command + "': " + fault, hint))
+                    .toList();
+        }
+        boolean ours = ShellLine.parse(command).words().contains("archive-get") && command.contains("tidemark");
+        return List.of(
+                ours || !server.isStandby()
+                        ? Finding.ok(name, command)
+                        : Finding.warning(name, "'" + command + "' fetches WAL elsewhere, not with Tidemark", hint));
+    }
+
+    private static Finding standby(String name, ServerState server) {
+        if (!server.isStandby()) {
+            return Finding.ok(name, "a primary");
+        }
+        long delay = server.number("recovery_min_apply_delay").orElse(0);
+        return delay > 0
+                ? Finding.warning(
+                        name,
+                        "a standby that replays " + delay / 1000
+                                + " s late (recovery_min_apply_delay): a backup of it begins with data that is so"
+                                + " old, and waits so long for its WAL",
+                        "back up the primary, or a standby without delay")
+                : Finding.ok(name, "a standby without delay");
+    }
+
+    /** A restore to a time uses the server's clock, while people often read the time from reports of this host. */
+    private static Finding clock(String name, ServerState server) {
+        Duration ahead = Duration.between(server.ours(), server.clock());
+        if (ahead.abs().minus(server.answered()).compareTo(MOST_SKEW) <= 0) {
+            return Finding.ok(name, "the server's clock agrees with this host's");
+        }
+        return Finding.warning(
+                name,
+                "the server's clock is " + ahead.abs().toSeconds() + " s "
+                        + (ahead.isNegative() ? "behind" : "ahead of") + " this host's",
+                "synchronise both (chronyc tracking, timedatectl): a restore to a time goes by the server's clock");
     }
 
     static Finding archiveMode(String name, ServerState server) {

@@ -1,13 +1,12 @@
 package io.tidemark.pipeline.check.server;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Known;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import java.util.ArrayList;
@@ -15,15 +14,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
  * Checks whether pg_tde really encrypts the tables that should be encrypted. pg_tde relies on two event triggers in each
- * database to learn about new tables. Without them, {@code USING tde_heap} creates a plain table without any warning.
- */
-public final class TdeProbe implements Probe.Independent {
-    private static final String NAME = "pg_tde";
+ * database to learn about new tables. Without them, {@code USING tde_heap} creates a plain table without any warning. */
+public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements Probe {
+    public static final String NAME = "pg_tde";
     private static final int MOST_DATABASES = 100;
 
     /** Templates are left out: a connection to a template prevents others from creating a database from it. */
@@ -47,14 +44,6 @@ public final class TdeProbe implements Probe.Independent {
                    AND NOT %s.pg_tde_is_encrypted(c.oid)
              ORDER BY c.oid LIMIT 3""";
 
-    private final ServerAccess access;
-    private final Mono<ServerState> server;
-
-    public TdeProbe(ServerAccess access, Mono<ServerState> server) {
-        this.access = access;
-        this.server = server;
-    }
-
     /**
      * One of the two trigger functions.
      *
@@ -71,20 +60,23 @@ public final class TdeProbe implements Probe.Independent {
     record Gaps(List<Trigger> triggers, long plain, List<String> named) {}
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public Flux<Finding> findings() {
-        return Known.ofAnother(server)
-                .flatMapMany(state -> state.map(this::of)
-                        .orElseGet(() -> Flux.just(Finding.skipped(NAME, "no connection to the server"))));
-    }
-
-    private Flux<Finding> of(ServerState state) {
-        Flux<Finding> loaded = Flux.just(loaded(state));
-        return isLoaded(state) ? loaded.concatWith(databases()) : loaded;
+    public void examine(ProbeReport report) {
+        report.withServer(server, state -> {
+            report.add(loaded(state));
+            if (!isLoaded(state)) {
+                return;
+            }
+            List<String> names = new ArrayList<>();
+            access.with(
+                    SessionMode.SQL,
+                    connection ->
+                            await(connection.query(DATABASES)).rows().forEach(row -> names.add(text(row, "datname"))));
+            names.stream().limit(MOST_DATABASES).forEach(name -> examineDatabase(report, name));
+            if (names.size() > MOST_DATABASES) {
+                report.skip(names.size() - MOST_DATABASES + " databases more than " + MOST_DATABASES
+                        + " were not looked at");
+            }
+        });
     }
 
     static boolean isLoaded(ServerState state) {
@@ -107,57 +99,35 @@ public final class TdeProbe implements Probe.Independent {
                 : Finding.ok(NAME, "loaded, WAL is not encrypted");
     }
 
-    private Flux<Finding> databases() {
-        return Mono.usingWhen(
-                        access.connect(SessionMode.SQL),
-                        connection -> connection
-                                .query(DATABASES)
-                                .map(result -> result.rows().stream()
-                                        .map(row -> text(row, "datname"))
-                                        .toList()),
-                        PostgresConnection::close)
-                .flatMapMany(names -> Flux.fromIterable(names)
-                        .take(MOST_DATABASES)
-                        .transform(inTurn(this::database, 1))
-                        .concatWith(
-                                names.size() > MOST_DATABASES
-                                        ? Flux.just(Finding.skipped(
-                                                NAME,
-                                                names.size() - MOST_DATABASES + " databases more than " + MOST_DATABASES
-                                                        + " were not looked at"))
-                                        : Flux.empty()));
-    }
-
-    private Flux<Finding> database(String database) {
-        return Mono.usingWhen(access.connectTo(database), TdeProbe::gaps, PostgresConnection::close)
-                .flatMapIterable(gaps -> judged(database, gaps))
-                .onErrorResume(
-                        PostgresFailed.class,
-                        refused -> Flux.just(Finding.skipped(
-                                NAME,
-                                "whether the tables of database " + database + " are encrypted could not be checked: "
-                                        + Finding.text(refused))));
-    }
-
-    /** Returns empty if the database does not have the extension. */
-    private static Mono<Gaps> gaps(PostgresConnection connection) {
-        return connection
-                .query(TRIGGERS)
-                .map(result -> result.rows().stream().map(TdeProbe::trigger).toList())
-                .filter(triggers -> !triggers.isEmpty())
-                .flatMap(triggers -> connection
-                        .query(String.format(
-                                Locale.ROOT,
-                                PLAIN,
-                                RoleSql.identifier(triggers.get(0).schema())))
-                        .map(result -> gaps(triggers, result.rows())));
-    }
-
-    private static Gaps gaps(List<Trigger> triggers, List<QueryResult.Row> plain) {
-        return new Gaps(
-                triggers,
-                plain.isEmpty() ? 0 : Long.parseLong(text(plain.get(0), "number")),
-                plain.stream().map(row -> text(row, "name")).toList());
+    private void examineDatabase(ProbeReport report, String database) {
+        try {
+            access.with(database, connection -> {
+                List<Trigger> triggers = await(connection.query(TRIGGERS)).rows().stream()
+                        .map(TdeProbe::trigger)
+                        .toList();
+                // Without the trigger functions, the database does not have the extension.
+                if (!triggers.isEmpty()) {
+                    List<QueryResult.Row> plain = await(connection.query(String.format(
+                                    Locale.ROOT,
+                                    PLAIN,
+                                    RoleSql.identifier(triggers.get(0).schema()))))
+                            .rows();
+                    long number = plain.isEmpty() ? 0 : Long.parseLong(text(plain.get(0), "number"));
+                    judged(
+                                    database,
+                                    new Gaps(
+                                            triggers,
+                                            number,
+                                            plain.stream()
+                                                    .map(row -> text(row, "name"))
+                                                    .toList()))
+                            .forEach(report::add);
+                }
+            });
+        } catch (PostgresFailed refused) {
+            report.skip("whether the tables of database " + database + " are encrypted could not be checked: "
+                    + Finding.text(refused));
+        }
     }
 
     private static Trigger trigger(QueryResult.Row row) {

@@ -5,15 +5,15 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.reactivestreams.Publisher;
-import reactor.core.publisher.Flux;
+import java.util.Comparator;
+import java.util.function.BiConsumer;
 import reactor.core.publisher.Mono;
 
 /**
@@ -40,26 +40,28 @@ public record CheckedRepository(
         return new CheckedRepository(name, requirement, place, root, opening, inventory.cache());
     }
 
-    /** Opens the repository, does the work, and closes it. */
-    <T> Flux<T> use(Function<Repository, Publisher<T>> work) {
-        return Flux.usingWhen(opening, work, repository -> Mono.fromRunnable(repository::close));
+    /**
+     * Opens the repository for a probe, and weighs what the probe finds. If the repository does not open, the probe is skipped, because the
+     * probe for the keyset reports the reason.
+     */
+    public void examine(ProbeReport report, BiConsumer<ProbeReport, Repository> steps) {
+        try (Repository repository = Probe.known(opening).orElse(null)) {
+            if (repository == null) {
+                report.skip(this + " does not open");
+                return;
+            }
+            ProbeReport weighing = report.changing(this::weighed);
+            weighing.attempt(() -> steps.accept(weighing, repository));
+        }
     }
 
-    /**
-     * Does the same for a probe. If the repository does not open, the probe is skipped, because the probe for the keyset
-     * reports the reason.
-     */
-    public Flux<Finding> findings(String probe, Function<Repository, Publisher<Finding>> work) {
-        // Errors while opening must be told apart from errors of the probe's own work. An onErrorResume after the
-        // work would mix them.
-        return Flux.usingWhen(
-                        opening.map(Opening::new).onErrorResume(failure -> Mono.just(new Opening(null))),
-                        opened -> opened.repository() == null
-                                ? Flux.just(Finding.skipped(probe, this + " does not open"))
-                                : work.apply(opened.repository()),
-                        opened -> Mono.fromRunnable(opened::close))
-                .onErrorResume(failure -> Flux.just(Finding.failed(probe, failure)))
-                .map(this::weighed);
+    /** Returns the space that the newest backup needed; empty if there is none. */
+    public Mono<Long> lastBackupBytes() {
+        return inventory.flatMap(info -> Mono.justOrEmpty(info.systems().stream()
+                .flatMap(system -> system.backups().stream())
+                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
+                .max(Comparator.comparing(RootInfo.Backup::label))
+                .map(RootInfo.Backup::storedBytes)));
     }
 
     /**
@@ -75,14 +77,5 @@ public record CheckedRepository(
     @Override
     public String toString() {
         return "repository \"" + name + "\"";
-    }
-
-    /** The repository, or null if it did not open. */
-    private record Opening(@Nullable Repository repository) {
-        void close() {
-            if (repository != null) {
-                repository.close();
-            }
-        }
     }
 }

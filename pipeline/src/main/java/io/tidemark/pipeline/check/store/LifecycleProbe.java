@@ -1,79 +1,65 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.pipeline.control.Await.awaitEach;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 
 /**
  * Checks whether the bucket has lifecycle rules that delete or archive objects. Such rules do not know that newer backups still
- * need the objects of an old full backup.
- */
-public final class LifecycleProbe implements Probe.Independent {
+ * need the objects of an old full backup. */
+public record LifecycleProbe(CheckedRepository checked) implements Probe {
     /** Everything under this prefix can be made again, so rules for it do no harm. */
     private static final String INDEX = "index/";
 
-    private final CheckedRepository checked;
-
-    public LifecycleProbe(CheckedRepository checked) {
-        this.checked = checked;
-    }
-
     @Override
-    public String name() {
-        return "lifecycle";
+    public void examine(ProbeReport report) {
+        if (checked.place() instanceof RepositoryPlace.Bucket) {
+            checked.examine(report, this::readRules);
+        }
     }
 
-    @Override
-    public Flux<Finding> findings() {
-        return checked.place() instanceof RepositoryPlace.Bucket
-                ? checked.findings(name(), this::ofRepository)
-                : Flux.empty();
+    private void readRules(ProbeReport report, Repository repository) {
+        try {
+            awaitEach(
+                    repository.store().lifecycle().filter(rule -> !rule.prefix().startsWith(INDEX)),
+                    rule -> warn(report, rule));
+            if (report.isEmpty()) {
+                report.ok(checked + ": no lifecycle rule deletes or archives what lies there");
+            }
+        } catch (StoreException unknown) {
+            report.skip(
+                    checked + ": its lifecycle rules are not known: " + Finding.text(unknown),
+                    "make sure that none deletes or archives objects there, or let check read them"
+                            + " (s3:GetLifecycleConfiguration on the bucket)");
+        }
     }
 
-    private Flux<Finding> ofRepository(Repository repository) {
-        return repository
-                .store()
-                .lifecycle()
-                .filter(rule -> !rule.prefix().startsWith(INDEX))
-                .map(this::warning)
-                .switchIfEmpty(Flux.just(
-                        Finding.ok(name(), checked + ": no lifecycle rule deletes or archives what lies there")))
-                .onErrorResume(
-                        StoreException.class,
-                        unknown -> Flux.just(Finding.skipped(
-                                name(),
-                                checked + ": its lifecycle rules are not known: " + Finding.text(unknown),
-                                "make sure that none deletes or archives objects there, or let check read them"
-                                        + " (s3:GetLifecycleConfiguration on the bucket)")));
-    }
-
-    private Finding warning(LifecycleRule rule) {
+    private void warn(ProbeReport report, LifecycleRule rule) {
         String which = (rule.name().isEmpty() ? "a lifecycle rule" : "the lifecycle rule \"" + rule.name() + "\"")
                 + (rule.prefix().isEmpty() ? "" : " for " + rule.prefix());
         String when = after(rule.age());
-        return switch (rule.effect()) {
+        switch (rule.effect()) {
             case DELETED ->
-                Finding.warning(
-                        name(),
+                report.warn(
                         checked + ": " + which + " deletes objects " + when
                                 + ", also those that a backup or a restore still needs",
                         "leave deleting to tidemark: remove the rule, or restrict it to noncurrent versions and unfinished"
                                 + " uploads");
             case ARCHIVED ->
-                Finding.warning(
-                        name(),
+                report.warn(
                         checked + ": " + which + " moves objects to an archive class " + when
                                 + "; a restore would first have to wait for hours until they are thawed",
                         "remove the rule; classes that are read at once (STANDARD_IA, GLACIER_IR) are fine");
             case ARCHIVED_IF_UNREAD ->
-                Finding.warning(
-                        name(),
+                report.warn(
                         checked + ": the Intelligent-Tiering configuration \"" + rule.name() + "\" moves objects"
                                 + (rule.prefix().isEmpty() ? "" : " below " + rule.prefix())
                                 + " to an archive tier " + when
@@ -81,7 +67,7 @@ public final class LifecycleProbe implements Probe.Independent {
                                 + " have to wait for hours until they are back",
                         "remove the archive tiers: aws s3api delete-bucket-intelligent-tiering-configuration --id '"
                                 + rule.name() + "' --bucket ...; the storage class itself is fine without them");
-        };
+        }
     }
 
     private static String after(@Nullable Duration age) {

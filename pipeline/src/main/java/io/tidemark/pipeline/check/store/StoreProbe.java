@@ -1,17 +1,20 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.ObjectBody;
@@ -20,13 +23,11 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
-import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -35,8 +36,12 @@ import reactor.core.scheduler.Scheduler;
  * again with other content (which the store must refuse), read back, listed and deleted. Test objects are sealed like all
  * others, and lie under {@code index/check/}, whose content may be deleted at any time. The time that the store gives to the
  * object is compared with this host's clock.
+ *
+ * @param tool Tidemark's name and version, stored with the object
  */
-public final class StoreProbe implements Probe.Independent {
+public record StoreProbe(
+        CheckedRepository checked, Mode mode, String tool, Clock clock, SecureRandom random, Scheduler cpu)
+        implements Probe {
     private static final String PLACE = "check/";
     private static final String PREFIX = "index/" + PLACE;
     private static final int CONTENT_BYTES = 100_000; // two sealed segments
@@ -45,128 +50,84 @@ public final class StoreProbe implements Probe.Independent {
 
     private static final Duration SKEW = Duration.ofSeconds(30);
 
-    private final CheckedRepository checked;
-    private final Mode mode;
-    private final String tool;
-    private final Clock clock;
-    private final SecureRandom random;
-    private final Scheduler cpu;
-
-    /** @param tool Tidemark's name and version, stored with the object */
-    public StoreProbe(
-            CheckedRepository checked, Mode mode, String tool, Clock clock, SecureRandom random, Scheduler cpu) {
-        this.checked = checked;
-        this.mode = mode;
-        this.tool = tool;
-        this.clock = clock;
-        this.random = random;
-        this.cpu = cpu;
-    }
-
     @Override
-    public String name() {
-        return "store";
+    public void examine(ProbeReport report) {
+        if (mode == Mode.DRY_RUN) {
+            report.skip(checked + ": would put, put again, read, list and delete an object under " + PREFIX);
+            return;
+        }
+        checked.examine(report, this::tryStore);
+        if (checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null) {
+            report.warn(
+                    checked + " does not keep writers from replacing each other's objects; only node "
+                            + bucket.singleWriter() + " may write (s3.single-writer)",
+                    "a store with conditional writes protects against a second server and a second process");
+        }
     }
 
-    @Override
-    public Flux<Finding> findings() {
-        return switch (mode) {
-            case DRY_RUN ->
-                Flux.just(Finding.skipped(
-                        name(), checked + ": would put, put again, read, list and delete an object under " + PREFIX));
-            case TRY -> checked.findings(name(), this::tried).concatWith(writers());
-        };
-    }
-
-    /** Reminds the operator of the rule for a store without conditional writes. */
-    private Flux<Finding> writers() {
-        return checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null
-                ? Flux.just(Finding.warning(
-                        name(),
-                        checked + " does not keep writers from replacing each other's objects; only node "
-                                + bucket.singleWriter() + " may write (s3.single-writer)",
-                        "a store with conditional writes protects against a second server and a second process"))
-                : Flux.empty();
-    }
-
-    /** Lets several writers put the same name at once, unless the store is known not to decide between them. */
-    private Flux<Finding> raced(Repository repository) {
-        return checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null
-                ? Flux.empty()
-                : new ConditionTrial(repository.store())
-                        .run(ObjectNames.index(PLACE + hex(16)))
-                        .thenMany(Flux.<Finding>empty())
-                        .onErrorResume(StoreUnsuitable.class, overwrites -> Flux.just(wrong(Finding.text(overwrites))));
-    }
-
-    private Flux<Finding> tried(Repository repository) {
-        return raced(repository).switchIfEmpty(Flux.defer(() -> alone(repository)));
-    }
-
-    private Flux<Finding> alone(Repository repository) {
+    private void tryStore(ProbeReport report, Repository repository) {
+        // Several writers put the same name at once, unless the store is known not to decide between them.
+        if (!(checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null)) {
+            try {
+                awaitDone(new ConditionTrial(repository.store()).run(ObjectNames.index(PLACE + hex(16))));
+            } catch (StoreUnsuitable overwrites) {
+                wrong(report, Finding.text(overwrites));
+                return;
+            }
+        }
         ObjectName name = ObjectNames.index(PLACE + hex(16));
+        try {
+            tryObject(report, repository, name);
+        } finally {
+            Probe.cleanUp(cleaned(repository, name));
+        }
+    }
+
+    private void tryObject(ProbeReport report, Repository repository, ObjectName name) {
         byte[] content = new byte[CONTENT_BYTES];
         random.nextBytes(content);
-        return Flux.usingWhen(
-                Mono.just(name), made -> put(repository, made, content), made -> cleaned(repository, made));
-    }
-
-    private Flux<Finding> put(Repository repository, ObjectName name, byte[] content) {
         Instant before = clock.instant();
-        return repository
+        PutReceipt receipt = await(repository
                 .objects()
-                .put(name, body(content))
-                .flatMapMany(receipt -> receipt instanceof PutReceipt.Stored stored
-                        ? stored(repository, stored, before)
-                        : Flux.just(wrong("its own put of " + name + " was answered with " + receipt)));
-    }
-
-    private Flux<Finding> stored(Repository repository, PutReceipt.Stored stored, Instant before) {
-        ObjectName name = stored.name();
+                .put(name, new MarkWriter(new Compress(1, cpu), tool, clock).body("index", content, facts -> facts)));
         Instant after = clock.instant();
-        return repository
-                .store()
-                .putIfAbsent(name, ObjectBody.of(new byte[] {1}))
-                .flatMapMany(again -> again == PutOutcome.CREATED
-                        ? Flux.just(wrong("it accepted a second put of one name: the store overwrites objects"))
-                        : repository
-                                .objects()
-                                .verified(name)
-                                .flatMapMany(facts ->
-                                        facts.sha256().equals(stored.facts().sha256())
-                                                ? listed(repository, name, before, after)
-                                                : Flux.just(wrong("it gives back other content than it was given"))));
+        if (!(receipt instanceof PutReceipt.Stored stored)) {
+            wrong(report, "its own put of " + name + " was answered with " + receipt);
+        } else if (await(repository.store().putIfAbsent(name, ObjectBody.of(new byte[] {1}))) == PutOutcome.CREATED) {
+            wrong(report, "it accepted a second put of one name: the store overwrites objects");
+        } else if (!await(repository.objects().verified(name))
+                .sha256()
+                .equals(stored.facts().sha256())) {
+            wrong(report, "it gives back other content than it was given");
+        } else {
+            StoredObject listed =
+                    awaitOptional(repository.store().list(name.value()).next()).orElse(null);
+            if (listed == null) {
+                wrong(report, "an object that was just put is not listed, so missing objects could not be noticed");
+                return;
+            }
+            tryDelete(report, repository, name);
+            report.add(clock(listed, before, after));
+        }
     }
 
-    private Flux<Finding> listed(Repository repository, ObjectName name, Instant before, Instant after) {
-        return repository
-                .store()
-                .list(name.value())
-                .next()
-                .flatMapMany(found -> deleted(repository, name).concatWithValues(clock(found, before, after)))
-                .switchIfEmpty(Flux.just(
-                        wrong("an object that was just put is not listed, so missing objects could not be noticed")));
-    }
-
-    private Flux<Finding> deleted(Repository repository, ObjectName name) {
+    private void tryDelete(ProbeReport report, Repository repository, ObjectName name) {
         String where = repository.store().location();
-        return repository
-                .store()
-                .delete(name)
-                .thenMany(repository.store().stat(name))
-                .map(still -> wrong("an object that was just deleted is still there"))
-                .switchIfEmpty(Flux.just(Finding.ok(
-                        name(),
-                        checked + ": put, conditional put, get, list and delete in " + where + "; durable after "
-                                + durability(repository))))
-                .onErrorResume(
-                        StoreException.class,
-                        refused -> Flux.just(Finding.warning(
-                                name(),
-                                checked + ": put, conditional put, get and list work in " + where
-                                        + ", delete does not: " + Finding.text(refused),
-                                "archiving needs no delete; expire does, with these or other credentials. " + name
-                                        + " is left and may be deleted")));
+        try {
+            awaitDone(repository.store().delete(name));
+            if (awaitOptional(repository.store().stat(name)).isPresent()) {
+                wrong(report, "an object that was just deleted is still there");
+            } else {
+                report.ok(checked + ": put, conditional put, get, list and delete in " + where + "; durable after "
+                        + durability(repository));
+            }
+        } catch (StoreException refused) {
+            report.warn(
+                    checked + ": put, conditional put, get and list work in " + where + ", delete does not: "
+                            + Finding.text(refused),
+                    "archiving needs no delete; expire does, with these or other credentials. " + name
+                            + " is left and may be deleted");
+        }
     }
 
     private static String durability(Repository repository) {
@@ -193,19 +154,11 @@ public final class StoreProbe implements Probe.Independent {
                         + "reports are wrong");
     }
 
-    private Finding wrong(String what) {
-        return Finding.failed(
-                name(),
+    private void wrong(ProbeReport report, String what) {
+        report.fail(
                 FailureKind.STORE,
                 checked + " cannot be a repository: " + what,
                 "it must refuse to overwrite an object, and list a new object at once (docs/FORMAT.md)");
-    }
-
-    private SealedBody body(byte[] content) {
-        return SealedBody.ofBytes(
-                ByteBuffer.wrap(content),
-                digest -> Facts.of("index", digest, clock.instant(), tool),
-                new Compress(1, cpu));
     }
 
     /** Deletes the test object, and those that killed checks left long ago. If they cannot be deleted, the check goes on. */

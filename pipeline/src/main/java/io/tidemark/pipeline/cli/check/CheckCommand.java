@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.cli.check;
 
-import static io.tidemark.pipeline.control.Await.await;
-
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
@@ -19,6 +18,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,42 +67,39 @@ public final class CheckCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         if (json && nagios) {
             throw new UsageError("--json and --nagios: one of the two");
         }
-        Mono<ExitCode> checked = Mono.defer(() -> checked(context, time(timeout)));
-        return nagios ? checked.onErrorResume(failure -> unknown(context, failure)) : checked;
+        try {
+            return told(context, check(context, time(timeout)));
+        } catch (RuntimeException failure) {
+            // Nagios shows only standard output, so the failure is printed there too.
+            if (nagios) {
+                context.console().out().println(CheckReport.nagiosUnknown(failure));
+            }
+            throw failure;
+        }
     }
 
-    private Mono<ExitCode> checked(CommandContext context, Duration deadline) {
+    private CheckReport check(CommandContext context, Duration deadline) {
         ClusterSettings cluster = context.cluster();
-        CheckOperation.Request request = new CheckOperation.Request(
-                context.effective(),
-                archiveCommand(context, cluster),
-                scheduleTaken(context, cluster.name()),
-                deadline,
-                dryRun ? Mode.DRY_RUN : Mode.TRY);
+        ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
-        return new CheckOperation(context, cluster)
-                .run(request)
-                .doOnNext(finding -> {
+        List<Finding> findings = new ArrayList<>();
+        new CheckOperation(context, cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
+                .run(archiveCommand, scheduleTaken(context, cluster.name()), finding -> {
+                    findings.add(finding);
                     if (!json && !nagios) {
                         PrintStream lines = lines(context, weight(finding.verdict()));
                         CheckReport.lines(finding, context.console().reportIsColoured())
                                 .forEach(lines::println);
                     }
-                })
-                .collectList()
-                .map(findings -> new CheckReport(
-                        cluster.name(),
-                        findings,
-                        Duration.between(begun, context.clock().instant()),
-                        deadline))
-                .map(report -> told(context, report));
+                });
+        return new CheckReport(
+                cluster.name(),
+                findings,
+                Duration.between(begun, context.clock().instant()),
+                deadline);
     }
 
     /** Returns whether the running daemon takes backups of the cluster. Only a service does so. */
@@ -121,7 +118,7 @@ public final class CheckCommand implements Verb {
             return report.nagiosCode();
         }
         if (json) {
-            context.console().out().println(report.json(dryRun ? CheckReport.Run.DRY : CheckReport.Run.REAL));
+            context.console().out().println(report.json(dryRun));
         } else {
             lines(context, Weight.GOOD).println(report.summary());
         }
@@ -134,12 +131,6 @@ public final class CheckCommand implements Verb {
 
     private static Weight weight(Verdict verdict) {
         return (verdict == Verdict.WARN || verdict == Verdict.FAIL) ? Weight.NEEDS_A_PERSON : Weight.GOOD;
-    }
-
-    /** Nagios shows only standard output, so the failure is printed there too. */
-    private static Mono<ExitCode> unknown(CommandContext context, Throwable failure) {
-        return Mono.fromRunnable(() -> context.console().out().println(CheckReport.nagiosUnknown(failure)))
-                .then(Mono.error(failure));
     }
 
     private static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {

@@ -1,21 +1,21 @@
 package io.tidemark.pipeline.cli.check;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The report of {@code check}: as text, as one JSON object or as one line for Nagios, with the worst exit code. */
-final class CheckReport {
+record CheckReport(String cluster, List<Finding> findings, Duration took, Duration deadline) {
     /**
      * Exit codes, the most serious first: damage to what is stored; missing keys, without which it cannot be read; then faults
      * that prevent new archives and backups (a wrong setting comes before its effect on the server); and last what may pass by
@@ -35,18 +35,6 @@ final class CheckReport {
 
     private static final int PROBE_WIDTH = 16;
     private static final int MOST_NAMED = 3;
-
-    private final String cluster;
-    private final List<Finding> findings;
-    private final Duration took;
-    private final Duration deadline;
-
-    CheckReport(String cluster, List<Finding> findings, Duration took, Duration deadline) {
-        this.cluster = cluster;
-        this.findings = List.copyOf(findings);
-        this.took = took;
-        this.deadline = deadline;
-    }
 
     /** Returns the finding, and its hint on a line of its own. */
     static List<String> lines(Finding finding, boolean coloured) {
@@ -101,51 +89,39 @@ final class CheckReport {
         return finding.kind() == null ? ExitCode.DONE : ExitCode.of(finding.kind());
     }
 
-    JsonObject json(Run run) {
-        JsonObject json = new JsonObject();
-        json.addProperty("cluster", cluster);
-        json.addProperty("status", word(status()));
-        json.addProperty("exitCode", worst().number());
-        json.addProperty("dryRun", run == Run.DRY);
-        json.addProperty("seconds", took.toMillis() / 1000.0);
-        JsonObject counts = new JsonObject();
-        for (Verdict verdict : Verdict.values()) {
-            counts.addProperty(word(verdict), count(verdict));
-        }
-        json.add("counts", counts);
-        JsonArray all = new JsonArray();
-        findings.forEach(finding -> all.add(json(finding)));
-        json.add("findings", all);
-        return json;
+    String json(boolean dryRun) {
+        Counts counts = new Counts(count(Verdict.OK), count(Verdict.SKIPPED), count(Verdict.WARN), count(Verdict.FAIL));
+        List<Line> lines = findings.stream()
+                .map(one -> new Line(
+                        one.verdict(),
+                        one.probe(),
+                        one.text(),
+                        one.hint(),
+                        one.figures().isEmpty() ? null : new TreeMap<>(one.figures()),
+                        one.verdict() == Verdict.FAIL ? code(one).number() : null))
+                .toList();
+        return Json.of(
+                new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts, lines));
     }
 
-    enum Run {
-        REAL,
-        DRY
-    }
+    private record Result(
+            String cluster,
+            Verdict status,
+            int exitCode,
+            boolean dryRun,
+            double seconds,
+            Counts counts,
+            List<Line> findings) {}
 
-    private static JsonObject json(Finding finding) {
-        JsonObject json = new JsonObject();
-        json.addProperty("status", word(finding.verdict()));
-        json.addProperty("probe", finding.probe());
-        json.addProperty("found", finding.text());
-        if (finding.hint() != null) {
-            json.addProperty("hint", finding.hint());
-        }
-        if (!finding.figures().isEmpty()) {
-            JsonObject figures = new JsonObject();
-            new TreeMap<>(finding.figures()).forEach(figures::addProperty);
-            json.add("figures", figures);
-        }
-        if (finding.verdict() == Verdict.FAIL) {
-            json.addProperty("exitCode", code(finding).number());
-        }
-        return json;
-    }
+    private record Counts(long ok, long skipped, long warn, long fail) {}
 
-    private static String word(Verdict verdict) {
-        return verdict.name().toLowerCase(Locale.ROOT);
-    }
+    private record Line(
+            Verdict status,
+            String probe,
+            String found,
+            @Json.IfPresent @Nullable String hint,
+            @Json.IfPresent @Nullable Map<String, Long> figures,
+            @Json.IfPresent @Nullable Integer exitCode) {}
 
     private Verdict status() {
         if (count(Verdict.FAIL) > 0) {

@@ -1,9 +1,5 @@
 package io.tidemark.pipeline.cli.check;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.extras.ConfigImportCommand;
@@ -11,10 +7,11 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.declaration.ConfigurationReference;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code config}: shows the configuration in force, describes all settings, and writes a file to start from. */
 @Command(
@@ -45,19 +42,16 @@ public final class ConfigCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            return await(work(context));
-        }
 
-        private Mono<ExitCode> work(CommandContext context) {
-            return Mono.fromSupplier(() -> {
-                PrintStream out = context.console().out();
-                if (json) {
-                    out.println(json(context.effective()));
-                } else {
-                    context.effective().lines().forEach(line -> out.println(text(line)));
-                }
-                return ExitCode.DONE;
-            });
+            PrintStream out = context.console().out();
+            if (json) {
+                out.println(Json.of(new Result(context.effective().lines().stream()
+                        .map(line -> new Setting(line.key(), line.shown(), line.origin()))
+                        .toList())));
+            } else {
+                context.effective().lines().forEach(line -> out.println(text(line)));
+            }
+            return ExitCode.DONE;
         }
 
         private String text(EffectiveConfiguration.Line line) {
@@ -65,19 +59,9 @@ public final class ConfigCommand {
             return origin ? setting + "    # " + Printable.of(line.origin()) : setting;
         }
 
-        private JsonObject json(EffectiveConfiguration effective) {
-            JsonArray settings = new JsonArray();
-            for (EffectiveConfiguration.Line line : effective.lines()) {
-                JsonObject setting = new JsonObject();
-                setting.addProperty("key", line.key());
-                setting.addProperty("value", line.shown());
-                setting.addProperty("origin", line.origin());
-                settings.add(setting);
-            }
-            JsonObject all = new JsonObject();
-            all.add("settings", settings);
-            return all;
-        }
+        private record Result(List<Setting> settings) {}
+
+        private record Setting(String key, String value, String origin) {}
     }
 
     /** The command {@code config reference}, which prints docs/configuration.md. */
@@ -85,14 +69,9 @@ public final class ConfigCommand {
     static final class Reference implements Verb {
         @Override
         public ExitCode run(CommandContext context) {
-            return await(work(context));
-        }
 
-        private Mono<ExitCode> work(CommandContext context) {
-            return Mono.fromSupplier(() -> {
-                context.console().out().print(ConfigurationReference.markdown());
-                return ExitCode.DONE;
-            });
+            context.console().out().print(ConfigurationReference.markdown());
+            return ExitCode.DONE;
         }
     }
 
@@ -104,14 +83,9 @@ public final class ConfigCommand {
     static final class Template implements Verb {
         @Override
         public ExitCode run(CommandContext context) {
-            return await(work(context));
-        }
 
-        private Mono<ExitCode> work(CommandContext context) {
-            return Mono.fromSupplier(() -> {
-                context.console().out().print(ConfigurationReference.template());
-                return ExitCode.DONE;
-            });
+            context.console().out().print(ConfigurationReference.template());
+            return ExitCode.DONE;
         }
     }
 }

@@ -1,76 +1,191 @@
 package io.tidemark.pipeline.engine.operation;
 
-import io.tidemark.pipeline.check.Probes;
-import io.tidemark.pipeline.check.Subject;
-import io.tidemark.pipeline.check.Tools;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.check.CheckRun;
+import io.tidemark.pipeline.check.ClusterState;
+import io.tidemark.pipeline.check.host.CertificatesProbe;
+import io.tidemark.pipeline.check.host.ConfigurationProbe;
+import io.tidemark.pipeline.check.host.DataDirectoryProbe;
+import io.tidemark.pipeline.check.host.KeysProbe;
+import io.tidemark.pipeline.check.host.SpaceProbe;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
+import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.check.recovery.RecoveryProbe;
+import io.tidemark.pipeline.check.recovery.RivalsProbe;
+import io.tidemark.pipeline.check.server.ArchiverProbe;
+import io.tidemark.pipeline.check.server.ConnectionProbe;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
+import io.tidemark.pipeline.check.server.ReplicationProbe;
+import io.tidemark.pipeline.check.server.RoundTripProbe;
 import io.tidemark.pipeline.check.server.ServerAccess;
+import io.tidemark.pipeline.check.server.SettingProbes;
+import io.tidemark.pipeline.check.server.TdeProbe;
+import io.tidemark.pipeline.check.store.AbsenceProbe;
+import io.tidemark.pipeline.check.store.AdmissionProbe;
 import io.tidemark.pipeline.check.store.CheckedRepository;
+import io.tidemark.pipeline.check.store.ClosureProbe;
+import io.tidemark.pipeline.check.store.KeysetProbe;
+import io.tidemark.pipeline.check.store.LagProbe;
+import io.tidemark.pipeline.check.store.LifecycleProbe;
+import io.tidemark.pipeline.check.store.StoreProbe;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
+import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.sinks.ObjectStore;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import reactor.core.publisher.Flux;
+import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
-/** Checks everything that archiving, backup and restore of one cluster need. The result is a list of findings. */
+/** Checks everything that archiving, backup and restore of one cluster need. To add a probe, write a class and a line here. */
 public final class CheckOperation {
+    /** The round trip ends this much before the deadline, so that its report is not lost. */
+    private static final Duration MARGIN = Duration.ofSeconds(2);
+
     private final CommandContext context;
     private final ClusterSettings cluster;
+    private final Duration deadline;
+    private final Mode mode;
 
     /**
-     * @param effective configuration with the origin of each value
-     * @param archiveCommand that the server should have
-     * @param schedule whether a service on this host takes the cluster's backups
      * @param deadline time limit for all checks together
      * @param mode whether the check may write, and switch to a new WAL segment
      */
-    public record Request(
-            EffectiveConfiguration effective,
-            ExpectedCommand archiveCommand,
-            Mono<Boolean> schedule,
-            Duration deadline,
-            Mode mode) {}
-
-    public CheckOperation(CommandContext context, ClusterSettings cluster) {
+    public CheckOperation(CommandContext context, ClusterSettings cluster, Duration deadline, Mode mode) {
         this.context = context;
         this.cluster = cluster;
+        this.deadline = deadline;
+        this.mode = mode;
     }
 
-    /** Returns each finding as soon as it is known, in the order of the probes. If a probe fails, that is a finding too. */
-    public Flux<Finding> run(Request request) {
-        return Flux.defer(() -> new Probes(subject(request), tools()).check().findings());
-    }
-
-    private Subject subject(Request request) {
+    /**
+     * Passes each finding on as soon as it is known, in the order of the probes. If a probe fails, that is a finding too.
+     *
+     * @param archiveCommand that the server should have
+     * @param scheduled whether a service on this host takes the cluster's backups
+     */
+    public void run(ExpectedCommand archiveCommand, Mono<Boolean> scheduled, Consumer<Finding> findings) {
         List<RepositorySettings> settings = context.configuration().repositories(List.of());
-        return new Subject(
-                request.effective(),
-                cluster,
-                settings,
-                settings.stream().map(this::repository).toList(),
-                context.keys(),
-                context.keysets(cluster),
-                context.configuration().keys().providers().values().stream()
-                        .filter(KeyProviderSettings.InKmip.class::isInstance)
-                        .map(kmip -> context.kmip((KeyProviderSettings.InKmip) kmip))
-                        .toList(),
-                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
-                new ServerAccess(
-                        context.postgres(), () -> context.connection(cluster), context.files(), context.clock()),
-                request.schedule(),
-                request.archiveCommand(),
-                request.deadline(),
-                request.mode());
+        List<CheckedRepository> repositories =
+                settings.stream().map(this::repository).toList();
+        List<KmipService> keyServices = context.configuration().keys().providers().values().stream()
+                .filter(KeyProviderSettings.InKmip.class::isInstance)
+                .map(kmip -> context.kmip((KeyProviderSettings.InKmip) kmip))
+                .toList();
+        ServerAccess access = new ServerAccess(
+                context.postgres(), () -> context.connection(cluster), context.files(), context.clock());
+        CheckRun run = new CheckRun(access.state(), deadline, context.cpu());
+        ClusterState state = new ClusterState(cluster, access, run.server(), context.files());
+
+        run.add("configuration", new ConfigurationProbe(context.effective(), cluster, settings));
+        run.add("keys", new KeysProbe(context.configuration().keys(), context.keys()));
+        run.add(
+                "certificates",
+                new CertificatesProbe(keyServices, context.keys().vaults(), context.clock()));
+        if (cluster.schedule().isSet()) {
+            run.add("schedule", report -> ConfigurationProbe.schedule(report, cluster, scheduled));
+        }
+        addServer(run, state, archiveCommand, keyServices);
+        addRepositories(run, state.system().cache(), repositories);
+        Duration left = deadline.minus(MARGIN);
+        Duration patience = left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
+        Mono<Instant> changed = Mono.fromCallable(() -> ConfigurationProbe.changed(context.effective()));
+        run.add(
+                RoundTripProbe.NAME,
+                new RoundTripProbe(
+                        access,
+                        state.server(),
+                        repositories,
+                        state.waiting(),
+                        changed,
+                        mode,
+                        patience,
+                        context.clock(),
+                        context.random(),
+                        context.cpu()));
+        awaitEach(run.findings(), findings);
+    }
+
+    private void addServer(
+            CheckRun run, ClusterState state, ExpectedCommand archiveCommand, List<KmipService> keyServices) {
+        Mono<ServerState> server = state.server();
+        run.add(ConnectionProbe.NAME, new ConnectionProbe(cluster, server));
+        SettingProbes.all(archiveCommand)
+                .forEach((name, judge) -> run.add(
+                        name,
+                        report -> report.withServer(
+                                server, known -> judge.apply(name, known).forEach(report::add))));
+        run.add(ArchiverProbe.NAME, new ArchiverProbe(server, state.waiting(), state.freeForWal(), context.clock()));
+        run.add(TdeProbe.NAME, new TdeProbe(state.access(), server));
+        run.add(ReplicationProbe.NAME, new ReplicationProbe(state.access(), server));
+        PrincipalKeys principals =
+                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
+        run.add(
+                "data directory",
+                new DataDirectoryProbe(
+                        cluster,
+                        server,
+                        principals,
+                        keyServices,
+                        System.getProperty("user.name", "?"),
+                        context.clock(),
+                        context.files()));
+        Path dataDirectory = cluster.dataDirectory();
+        if (dataDirectory != null) {
+            run.add(
+                    SpaceProbe.NAME,
+                    new SpaceProbe(
+                            "pg_wal",
+                            dataDirectory.resolve("pg_wal"),
+                            server.map(known -> new SpaceProbe.Need(
+                                    known.number("max_wal_size").orElse(0) << 20, "less than max_wal_size,"))));
+        }
+    }
+
+    private void addRepositories(CheckRun run, Mono<SystemIdentifier> system, List<CheckedRepository> repositories) {
+        run.add("keyset", new KeysetProbe(cluster, context.keysets(cluster), repositories));
+        run.add("system", new AdmissionProbe(system, repositories));
+        run.add("restore", new RecoveryProbe(system, repositories, cluster, context.clock()));
+        for (CheckedRepository repository : repositories) {
+            run.add(
+                    "store",
+                    new StoreProbe(
+                            repository,
+                            mode,
+                            "tidemark " + ProductVersion.text(),
+                            context.clock(),
+                            context.random(),
+                            context.cpu()));
+            run.add("closure", new ClosureProbe(repository));
+            run.add("rivals", new RivalsProbe(repository));
+            run.add("absence", new AbsenceProbe(system, repository));
+            run.add("lifecycle", new LifecycleProbe(repository));
+            if (repository.place() instanceof RepositoryPlace.Directory place) {
+                run.add(
+                        SpaceProbe.NAME,
+                        new SpaceProbe(
+                                repository.toString(),
+                                place.directory().resolve(cluster.name()),
+                                repository
+                                        .lastBackupBytes()
+                                        .map(bytes -> new SpaceProbe.Need(bytes, "less than the last backup's"))));
+            }
+        }
+        if (repositories.size() > 1) {
+            run.add("lag", new LagProbe(repositories));
+        }
     }
 
     private CheckedRepository repository(RepositorySettings repository) {
@@ -81,16 +196,5 @@ public final class CheckOperation {
                 repository.place(),
                 new KeyRoot(repository.name(), repository.requirement(), store),
                 context.repositories(cluster).open(repository.name(), repository.requirement(), store));
-    }
-
-    private Tools tools() {
-        return new Tools(
-                "tidemark " + ProductVersion.text(),
-                System.getProperty("user.name", "?"),
-                context.clock(),
-                context.random(),
-                context.cpu(),
-                context.files(),
-                context.cpu());
     }
 }

@@ -8,6 +8,7 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.KeyProviderSettings;
@@ -78,12 +79,12 @@ final class CertificatesProbeTest {
                 null,
                 List.of(),
                 new Waits(PATIENCE, PATIENCE, whole));
-        return new CertificatesProbe(
-                        List.of(new KmipService(settings, servers, files)), List.of(), Clock.fixed(now, ZoneOffset.UTC))
-                .findings()
-                .collectList()
-                .blockOptional(PATIENCE)
-                .orElseThrow();
+        return Probing.findings(
+                "certificates",
+                new CertificatesProbe(
+                        List.of(new KmipService(settings, servers, files)),
+                        List.of(),
+                        Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private KmipHost here() {

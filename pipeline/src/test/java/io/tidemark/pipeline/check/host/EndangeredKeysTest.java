@@ -9,6 +9,7 @@ import io.tidemark.kmip.testing.Pki;
 import io.tidemark.kmip.testing.ScriptedKmipServer;
 import io.tidemark.kmip.testing.ScriptedKms;
 import io.tidemark.kmip.testing.ServerTls;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -112,15 +114,18 @@ final class EndangeredKeysTest {
         TdeSettings settings = new TdeSettings(
                 TdeSettings.State.AUTO, new TreeMap<>(Map.of("lab", "kms")), TdeSettings.InternalKeys.KEPT);
         Path data = directory.resolve("data");
-        return new TdeFindings(
-                        new ClusterSettings("prod", data, null, null, null, settings),
-                        new PrincipalKeys(provider -> new AtServer(id, directory.resolve("keyring.per"))),
-                        List.of(service()),
-                        directory,
-                        new KeysInMemory(directory),
-                        Clock.systemUTC(),
-                        Schedulers.boundedElastic())
-                .of(data, null)
+        return Flux.fromIterable(Probing.findings(
+                        "data directory",
+                        report -> new TdeFindings(
+                                        new ClusterSettings("prod", data, null, null, null, settings),
+                                        new PrincipalKeys(
+                                                provider -> new AtServer(id, directory.resolve("keyring.per"))),
+                                        List.of(service()),
+                                        directory,
+                                        new KeysInMemory(directory),
+                                        Clock.systemUTC(),
+                                        Schedulers.boundedElastic())
+                                .examine(data, null, report::add)))
                 .filter(finding ->
                         finding.verdict() == Verdict.WARN && finding.text().startsWith("principal key"))
                 .collectList()

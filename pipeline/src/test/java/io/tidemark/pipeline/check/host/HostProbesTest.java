@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
@@ -49,8 +50,8 @@ final class HostProbesTest {
         throw new KeysFailed("nobody has keys here");
     });
 
-    private static List<Finding> findings(Probe.Independent probe) {
-        return probe.findings().collectList().blockOptional().orElseThrow();
+    private static List<Finding> findings(Probe probe) {
+        return Probing.findings(probe instanceof DataDirectoryProbe ? "data directory" : "probe", probe);
     }
 
     private static EffectiveConfiguration effective(Path directory, String... set) {
@@ -315,7 +316,7 @@ final class HostProbesTest {
 
     @Test
     void roomForTheNextBackup_isJudgedByTheLast() {
-        SpaceProbe probe = new SpaceProbe("repository \"a\"", directory, Mono.empty(), Schedulers.immediate());
+        SpaceProbe probe = new SpaceProbe("repository \"a\"", directory, Mono.empty());
         Optional<SpaceProbe.Need> last = Optional.of(new SpaceProbe.Need(10L << 30, "less than the last backup's"));
 
         assertThat(probe.judged(new Space(20L << 30, 100L << 30, OptionalLong.of(1_000_000)), last)
@@ -339,8 +340,8 @@ final class HostProbesTest {
 
     @Test
     void spaceOfADirectory_isReadWithItsInodesWhereThereIsANumber() {
-        SpaceProbe here = new SpaceProbe("here", directory, Mono.empty(), Schedulers.immediate());
-        SpaceProbe gone = new SpaceProbe("gone", directory.resolve("none"), Mono.empty(), Schedulers.immediate());
+        SpaceProbe here = new SpaceProbe("here", directory, Mono.empty());
+        SpaceProbe gone = new SpaceProbe("gone", directory.resolve("none"), Mono.empty());
 
         assertThat(findings(here))
                 .singleElement()

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.TdeSet;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -78,18 +79,17 @@ final class TdeFindingsTest {
     private List<Finding> all() {
         PrincipalKeys keys = new PrincipalKeys(
                 provider -> new FileKeyProvider(provider.name(), data.resolve("keyring.per"), Schedulers.immediate()));
-        return new TdeFindings(
-                        new ClusterSettings("prod", data, null, null, null, settings),
-                        keys,
-                        List.of(),
-                        memory,
-                        new KeysInMemory(proc),
-                        CLOCK,
-                        Schedulers.immediate())
-                .of(data, loaded)
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings(
+                "data directory",
+                report -> new TdeFindings(
+                                new ClusterSettings("prod", data, null, null, null, settings),
+                                keys,
+                                List.of(),
+                                memory,
+                                new KeysInMemory(proc),
+                                CLOCK,
+                                Schedulers.immediate())
+                        .examine(data, loaded, report::add));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.keys.provider.KeyFiles;
@@ -64,11 +65,8 @@ final class VaultTermsTest {
                 Schedulers.parallel(),
                 new SecureRandom());
         Instant now = certificate.certificate().getNotAfter().toInstant().minus(before);
-        return new CertificatesProbe(List.of(), List.of(provider), Clock.fixed(now, ZoneOffset.UTC))
-                .findings()
-                .collectList()
-                .blockOptional(PATIENCE)
-                .orElseThrow();
+        return Probing.findings(
+                "certificates", new CertificatesProbe(List.of(), List.of(provider), Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private void hasToken(long left, long whole, String end) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.store.CheckedRepository;
@@ -29,12 +30,10 @@ final class RecoveryProbeTest {
     private ClusterSettings cluster = new ClusterSettings("prod", null, null, null, null);
 
     private List<Finding> findings(CheckedRepository... repositories) {
-        return new RecoveryProbe(
-                        Mono.just(Fixture.SYSTEM), List.of(repositories), cluster, Clock.fixed(now, ZoneOffset.UTC))
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings(
+                "restore",
+                new RecoveryProbe(
+                        Mono.just(Fixture.SYSTEM), List.of(repositories), cluster, Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private Finding only() {

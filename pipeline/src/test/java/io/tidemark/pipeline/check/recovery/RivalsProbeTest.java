@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.store.Fixture;
@@ -60,11 +61,7 @@ final class RivalsProbeTest {
     }
 
     private Finding only() {
-        return new RivalsProbe(fixture.checked())
-                .findings()
-                .single()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.only("rivals", new RivalsProbe(fixture.checked()));
     }
 
     private void rival(int number) {

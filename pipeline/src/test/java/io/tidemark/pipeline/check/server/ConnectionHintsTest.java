@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -15,11 +16,9 @@ import reactor.core.publisher.Mono;
 /** The hint for a failed connection must fit the cause. */
 final class ConnectionHintsTest {
     private static String hint(TidemarkException failure) {
-        Finding finding = new ConnectionProbe(new ClusterSettings("prod", null, null, null, null), Mono.error(failure))
-                .findings()
-                .single()
-                .blockOptional()
-                .orElseThrow();
+        Finding finding = Probing.only(
+                "connection",
+                new ConnectionProbe(new ClusterSettings("prod", null, null, null, null), Mono.error(failure)));
         return String.valueOf(finding.hint());
     }
 

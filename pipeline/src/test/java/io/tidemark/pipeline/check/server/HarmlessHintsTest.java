@@ -3,7 +3,6 @@ package io.tidemark.pipeline.check.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.check.probe.Finding;
-import io.tidemark.pipeline.check.probe.Probe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +51,8 @@ final class HarmlessHintsTest {
         for (UnaryOperator<States> with : encrypted) {
             States states = with.apply(States.healthy());
             wrong.forEach(states::with);
-            List<String> hints = SettingProbes.all(EXPECTED).stream()
-                    .flatMap(probe -> ((Probe.OfServer) probe).findings(states.state()).stream())
+            List<String> hints = SettingProbes.all(EXPECTED).entrySet().stream()
+                    .flatMap(probe -> probe.getValue().apply(probe.getKey(), states.state()).stream())
                     .map(Finding::hint)
                     .filter(Objects::nonNull)
                     .toList();

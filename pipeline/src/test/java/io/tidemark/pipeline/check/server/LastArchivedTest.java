@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -35,10 +36,7 @@ final class LastArchivedTest {
     private List<Finding> in(String file) {
         LastArchived last =
                 new LastArchived(WalFileName.parse(file).orElseThrow(), Fixture.SYSTEM, Duration.ofSeconds(40));
-        return last.in("round trip", fixture.checked())
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings("round trip", report -> last.lookUp(report, fixture.checked()));
     }
 
     @Test
@@ -69,11 +67,13 @@ final class LastArchivedTest {
                 new byte[] {1});
         RestorePoint point = new RestorePoint("tidemark-check-1", Fixture.segment(5), WalSegmentSize.DEFAULT);
 
-        List<Finding> findings = fixture.checked()
-                .findings("round trip", opened -> RoundTripProbe.readBack(opened, Fixture.SYSTEM, point))
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        List<Finding> findings = Probing.findings(
+                "round trip",
+                report -> fixture.checked()
+                        .examine(
+                                report,
+                                (weighing, opened) ->
+                                        RoundTripProbe.readBack(weighing, opened, Fixture.SYSTEM, point)));
 
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.verdict()).isEqualTo(Verdict.OK);

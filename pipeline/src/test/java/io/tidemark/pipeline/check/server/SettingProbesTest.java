@@ -7,7 +7,6 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Grant;
 import io.tidemark.pipeline.check.probe.Mode;
-import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -31,8 +30,8 @@ final class SettingProbesTest {
             "prod");
 
     private static List<Finding> findings(States states) {
-        return SettingProbes.all(EXPECTED).stream()
-                .flatMap(probe -> ((Probe.OfServer) probe).findings(states.state()).stream())
+        return SettingProbes.all(EXPECTED).entrySet().stream()
+                .flatMap(probe -> probe.getValue().apply(probe.getKey(), states.state()).stream())
                 .toList();
     }
 
@@ -224,13 +223,16 @@ final class SettingProbesTest {
 
     @Test
     void archiveCommandNotTold_isSkippedWithTheLine() {
-        Finding finding = SettingProbes.all(EXPECTED).stream()
-                .filter(probe -> probe.name().equals("archive_command"))
-                .flatMap(probe -> ((Probe.OfServer) probe)
-                                .findings(States.healthy()
+        Finding finding = SettingProbes.all(EXPECTED).entrySet().stream()
+                .filter(probe -> probe.getKey().equals("archive_command"))
+                .flatMap(probe -> probe
+                        .getValue()
+                        .apply(
+                                probe.getKey(),
+                                States.healthy()
                                         .with("archive_command", "(disabled)")
                                         .state())
-                                .stream())
+                        .stream())
                 .findFirst()
                 .orElseThrow();
 

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.sinks.AccessRefused;
@@ -23,12 +24,10 @@ final class AbsenceProbeTest {
     private final Fixture fixture = new Fixture();
 
     private Finding finding(@Nullable URI endpoint, UnaryOperator<Throwable> answer) {
-        List<Finding> found = new AbsenceProbe(
-                        Mono.just(Fixture.SYSTEM), fixture.inBucket(new Answering(fixture, answer), endpoint))
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        List<Finding> found = Probing.findings(
+                "absence",
+                new AbsenceProbe(
+                        Mono.just(Fixture.SYSTEM), fixture.inBucket(new Answering(fixture, answer), endpoint)));
         assertThat(found).hasSize(1);
         return found.get(0);
     }
@@ -63,10 +62,7 @@ final class AbsenceProbeTest {
 
     @Test
     void aDirectory_isNotAsked() {
-        assertThat(new AbsenceProbe(Mono.empty(), fixture.checked())
-                        .findings()
-                        .collectList()
-                        .block())
+        assertThat(Probing.findings("absence", new AbsenceProbe(Mono.empty(), fixture.checked())))
                 .isEmpty();
     }
 

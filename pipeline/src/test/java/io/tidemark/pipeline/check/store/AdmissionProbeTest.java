@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Requirement;
@@ -18,11 +19,7 @@ final class AdmissionProbeTest {
     private final Fixture fixture = new Fixture();
 
     private static Finding only(Mono<SystemIdentifier> system, CheckedRepository repository) {
-        return new AdmissionProbe(system, List.of(repository))
-                .findings()
-                .single()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.only("system", new AdmissionProbe(system, List.of(repository)));
     }
 
     @Test

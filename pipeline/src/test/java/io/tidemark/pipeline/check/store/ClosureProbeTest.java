@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -14,11 +15,7 @@ final class ClosureProbeTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings() {
-        return new ClosureProbe(fixture.checked())
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings("closure", new ClosureProbe(fixture.checked()));
     }
 
     private Finding only() {

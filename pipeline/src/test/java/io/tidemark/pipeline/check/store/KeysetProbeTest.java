@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -26,11 +27,9 @@ final class KeysetProbeTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings(String root, KeysetAccess access, CheckedRepository... repositories) {
-        return new KeysetProbe(new ClusterSettings("prod", null, root, null, null), access, List.of(repositories))
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings(
+                "keyset",
+                new KeysetProbe(new ClusterSettings("prod", null, root, null, null), access, List.of(repositories)));
     }
 
     @Test

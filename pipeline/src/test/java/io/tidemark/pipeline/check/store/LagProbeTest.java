@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.config.Requirement;
@@ -16,11 +17,7 @@ final class LagProbeTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings(CheckedRepository other) {
-        return new LagProbe(List.of(fixture.checked(), other))
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings("lag", new LagProbe(List.of(fixture.checked(), other)));
     }
 
     private CheckedRepository other(MemoryStore store) {

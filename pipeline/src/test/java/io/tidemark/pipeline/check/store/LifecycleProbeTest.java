@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.sinks.AccessRefused;
@@ -17,11 +18,7 @@ final class LifecycleProbeTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings(Flux<LifecycleRule> rules) {
-        return new LifecycleProbe(fixture.inBucket(new Ruled(fixture, rules), null))
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings("lifecycle", new LifecycleProbe(fixture.inBucket(new Ruled(fixture, rules), null)));
     }
 
     @Test
@@ -81,10 +78,7 @@ final class LifecycleProbeTest {
 
     @Test
     void aDirectory_hasNoRules() {
-        assertThat(new LifecycleProbe(fixture.checked())
-                        .findings()
-                        .collectList()
-                        .block())
+        assertThat(Probing.findings("lifecycle", new LifecycleProbe(fixture.checked())))
                 .isEmpty();
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -29,11 +30,8 @@ final class StoreProbeTest {
     }
 
     private static List<Finding> findings(CheckedRepository checked, Mode mode, Clock clock) {
-        return new StoreProbe(checked, mode, "test", clock, Fixture.RANDOM, Schedulers.immediate())
-                .findings()
-                .collectList()
-                .blockOptional()
-                .orElseThrow();
+        return Probing.findings(
+                "store", new StoreProbe(checked, mode, "test", clock, Fixture.RANDOM, Schedulers.immediate()));
     }
 
     private List<Finding> findings(ObjectStore through) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -72,7 +73,9 @@ final class CheckReportTest {
 
     @Test
     void json_isOneObjectWithEveryFinding() {
-        JsonObject json = report(OK, WARN, failed(FailureKind.KEYS)).json(CheckReport.Run.DRY);
+        JsonObject json = JsonParser.parseString(
+                        report(OK, WARN, failed(FailureKind.KEYS)).json(/* dryRun= */ true))
+                .getAsJsonObject();
 
         assertThat(json.toString())
                 .isEqualTo("{\"cluster\":\"prod\",\"status\":\"fail\",\"exitCode\":5,\"dryRun\":true,\"seconds\":3.2,"

@@ -1,0 +1,51 @@
+package io.tidemark.pipeline.check;
+
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.check.server.ServerAccess;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.postgres.ClusterIdentity;
+import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
+import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import java.io.IOException;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * What several probes need to know about the cluster. The server is asked first; if it does not answer, the files on this host are read.
+ *
+ * @param server asked only once, even if several probes need it
+ */
+public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<ServerState> server, Scheduler files) {
+    /** Returns the WAL that waits for the archiver, anew for each subscriber. */
+    public Mono<WaitingWal> waiting() {
+        return server.flatMap(access::waiting)
+                .onErrorComplete()
+                .switchIfEmpty(walDirectory().map(WalDirectory::waiting));
+    }
+
+    /** Returns the free space on the file system of pg_wal; empty if it is not on this host. */
+    public Mono<Long> freeForWal() {
+        return walDirectory().map(WalDirectory::freeBytes);
+    }
+
+    private Mono<WalDirectory> walDirectory() {
+        return Mono.justOrEmpty(cluster.dataDirectory())
+                .flatMap(directory ->
+                        Mono.fromCallable(() -> WalDirectory.read(directory)).subscribeOn(files))
+                .onErrorComplete(IOException.class);
+    }
+
+    /** Returns the system identifier; empty if it is not known. */
+    public Mono<SystemIdentifier> system() {
+        Mono<Long> onDisk = Mono.justOrEmpty(cluster.dataDirectory())
+                .flatMap(directory -> Mono.fromCallable(
+                                () -> ClusterIdentity.read(directory).systemIdentifier())
+                        .subscribeOn(files));
+        return server.onErrorComplete()
+                .mapNotNull(ServerState::systemIdentifier)
+                .switchIfEmpty(onDisk)
+                .map(SystemIdentifier::new)
+                .onErrorComplete();
+    }
+}
