@@ -1,27 +1,26 @@
 package io.tidemark.pipeline.cli.keys;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.upkeep.KeysOperation;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.Destruction;
-import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.keys.KeyName;
+import io.tidemark.pipeline.json.Json;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** The command {@code keys audit}: shows which of pg_tde's principal keys are still needed, and for what. */
 @Command(
@@ -52,29 +51,20 @@ final class KeysAuditCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         Collection<ClusterSettings> clusters = clusters(context);
         KeyName said = key == null ? null : name(key);
         ProgressLine progress = new ProgressLine("keys audit", context.console(), context.clock(), context.cpu());
-        return progress.shownDuring(Flux.fromIterable(clusters)
-                        .transform(inTurn(cluster -> Flux.fromIterable(
-                                        context.configuration().repositories(chosen))
-                                .transform(inTurn(repository -> look(context, cluster, repository, progress), 1))))
-                        .collectList())
-                .map(looks -> {
-                    KeyName name = said == null ? null : said.lookedForIn(systems(looks));
-                    if (json) {
-                        looks.forEach(look -> context.console().out().println(KeysAuditJson.of(look, name)));
-                    } else {
-                        new KeysAuditText(looks, name)
-                                .lines()
-                                .forEach(context.console().out()::println);
-                    }
-                    return code(looks, name);
-                });
+        List<AuditedRepository> looks = await(progress.shownDuring(sequential(() -> clusters.stream()
+                .flatMap(cluster -> context.configuration().repositories(chosen).stream()
+                        .map(repository -> new KeysOperation(context, cluster).audit(repository, progress)))
+                .toList())));
+        KeyName name = said == null ? null : said.lookedForIn(systems(looks));
+        if (json) {
+            looks.forEach(look -> context.console().out().println(Json.of(AuditReport.of(look, name))));
+        } else {
+            new KeysAuditText(looks, name).lines().forEach(context.console().out()::println);
+        }
+        return code(looks, name);
     }
 
     /** To judge a key, all clusters are searched, because a clone may still use the key of its origin. */
@@ -83,7 +73,7 @@ final class KeysAuditCommand implements Verb {
         return key == null || all.isEmpty() ? List.of(context.cluster()) : all;
     }
 
-    private static List<AuditedSystem> systems(List<Look> looks) {
+    private static List<AuditedSystem> systems(List<AuditedRepository> looks) {
         return looks.stream().flatMap(look -> look.systems().stream()).toList();
     }
 
@@ -94,31 +84,8 @@ final class KeysAuditCommand implements Verb {
         return new KeyName(text);
     }
 
-    /**
-     * What was found out about one repository.
-     *
-     * @param systems empty if the repository could not be read
-     * @param failure why it could not be read; otherwise null
-     */
-    record Look(
-            RepositorySettings repository,
-            String location,
-            List<AuditedSystem> systems,
-            @Nullable Throwable failure) {}
-
-    private static Mono<Look> look(
-            CommandContext context, ClusterSettings cluster, RepositorySettings repository, ProgressLine progress) {
-        String location = repository.place().of(cluster.name());
-        return Mono.usingWhen(
-                        context.open(cluster, repository),
-                        opened -> new KeyAudit().of(opened, progress).collectList(),
-                        opened -> Mono.fromRunnable(opened::close))
-                .map(systems -> new Look(repository, location, systems, null))
-                .onErrorResume(failure -> Mono.just(new Look(repository, location, List.of(), failure)));
-    }
-
     /** Returns the exit code. If something needs the key, the answer is known, even if other things could not be read. */
-    static ExitCode code(List<Look> looks, @Nullable KeyName name) {
+    static ExitCode code(List<AuditedRepository> looks, @Nullable KeyName name) {
         List<AuditedSystem> systems = systems(looks);
         if (name != null
                 && systems.stream()
@@ -126,7 +93,7 @@ final class KeysAuditCommand implements Verb {
             return ExitCode.REFUSED;
         }
         ExitCode worst = ExitCode.DONE;
-        for (Look look : looks) {
+        for (AuditedRepository look : looks) {
             Throwable failure = look.failure();
             worst = failure == null ? worst : ExitCode.first(worst, ExitCode.of(failure));
         }

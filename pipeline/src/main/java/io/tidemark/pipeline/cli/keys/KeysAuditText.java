@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.keys;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
@@ -27,11 +28,11 @@ public final class KeysAuditText {
             "to make a repository unreadable, destroy every key that `tidemark keys status` lists for it, and its recovery key";
     private static final int SHOWN = 20;
 
-    private final List<KeysAuditCommand.Look> looks;
+    private final List<AuditedRepository> looks;
     private final @Nullable KeyName name;
 
     /** @param name of the key that the user wants to destroy; null for a report on all keys */
-    KeysAuditText(List<KeysAuditCommand.Look> looks, @Nullable KeyName name) {
+    KeysAuditText(List<AuditedRepository> looks, @Nullable KeyName name) {
         this.looks = looks;
         this.name = name;
     }
@@ -42,7 +43,7 @@ public final class KeysAuditText {
             lines.add(NEVERTHELESS);
             lines.add(ERASURE);
         }
-        for (KeysAuditCommand.Look look : looks) {
+        for (AuditedRepository look : looks) {
             lines.add("");
             lines.add("repository \"" + look.repository().name() + "\"  " + Printable.of(look.location()));
             if (look.failure() != null) {

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -89,7 +92,12 @@ public final class HostMetrics implements StatusReport {
 
     /** Returns whether a process takes backups of a cluster, according to its status as JSON. */
     public static boolean takesBackups(String json, String cluster) {
-        return StandingJson.hasSchedule(JsonParser.parseString(json).getAsJsonObject(), cluster);
+        JsonArray clusters = JsonParser.parseString(json).getAsJsonObject().getAsJsonArray("clusters");
+        return clusters != null
+                && clusters.asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .anyMatch(one -> one.get("name").getAsString().equals(cluster)
+                                && one.get("schedule") instanceof JsonObject);
     }
 
     /** Includes the state of scheduled backups from now on. */

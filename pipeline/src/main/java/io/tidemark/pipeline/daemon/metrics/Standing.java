@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
@@ -149,6 +151,6 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
 
     @Override
     public JsonObject json() {
-        return StandingJson.of(this);
+        return JsonParser.parseString(Json.of(StandingReport.of(this))).getAsJsonObject();
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -41,24 +42,15 @@ final class CaptureReading {
     }
 
     /** Returns all captures. If there are none, this costs one listing. */
-    Mono<Captured> all() {
-        return KeyAudit.bounded(repository.store().list(system + "/tde/"))
-                .collectList()
-                .flatMap(objects -> Flux.concat(
-                                Flux.fromIterable(objects)
-                                        .filter(object -> object.sizeBytes() <= LARGE_BYTES)
-                                        .flatMap(this::read, KeyAudit.concurrency(repository)),
-                                Flux.fromIterable(objects)
-                                        .filter(object -> object.sizeBytes() > LARGE_BYTES)
-                                        .transform(inTurn(this::read, 1)))
-                        .collectList())
-                .map(CaptureReading::known);
-    }
-
-    /** The result for one capture. */
-    private record Read(Capture capture, Map<String, KnownKeys.Provider> providers) {}
-
-    private static Captured known(List<Read> all) {
+    Captured all() {
+        List<StoredObject> objects =
+                awaitList(KeyAudit.bounded(repository.store().list(system + "/tde/")));
+        List<Read> all = awaitList(Flux.fromIterable(objects)
+                .filter(object -> object.sizeBytes() <= LARGE_BYTES)
+                .flatMap(this::read, KeyAudit.concurrency(repository)));
+        objects.stream()
+                .filter(object -> object.sizeBytes() > LARGE_BYTES)
+                .forEach(object -> awaitOptional(read(object)).ifPresent(all::add));
         KnownKeys keys = new KnownKeys();
         for (Read read : all) {
             read.capture().principals().values().forEach(keys::add);
@@ -66,6 +58,9 @@ final class CaptureReading {
         }
         return Captured.of(all.stream().map(Read::capture).toList(), keys);
     }
+
+    /** The result for one capture. */
+    private record Read(Capture capture, Map<String, KnownKeys.Provider> providers) {}
 
     private Mono<Read> read(StoredObject object) {
         return ObjectNames.parse(object.name())

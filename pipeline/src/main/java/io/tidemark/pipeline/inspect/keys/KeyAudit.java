@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
@@ -11,12 +12,11 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.inspect.keys.ManifestKeys.Depth;
-import io.tidemark.pipeline.inspect.keys.WalReading.Extent;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;
-import java.util.function.BiFunction;
+import java.util.List;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -26,6 +26,7 @@ import reactor.core.publisher.Mono;
  * the number of segments or files.
  *
  * <p>If the store fails, the audit fails. If a single object cannot be read, the result names it as a doubt.
+ * {@link #brief} and {@link #backup} return publishers, because their callers run them beside other requests.
  */
 public final class KeyAudit {
     /**
@@ -42,14 +43,10 @@ public final class KeyAudit {
      *
      * @param progress counts stored bytes of WAL
      */
-    public Flux<AuditedSystem> of(Repository repository, Progress progress) {
-        return systems(
-                repository,
-                (audit, captured) -> captured.all().isEmpty()
-                        ? audit.ofWal()
-                        : audit.storedBytes()
-                                .doOnNext(progress::expect)
-                                .then(audit.of(Depth.FILES, Extent.ALL, progress)));
+    public List<AuditedSystem> of(Repository repository, Progress progress) {
+        return systems(repository)
+                .map(audit -> audit.hasCaptures() ? audit.whole(progress) : audit.namesOfWal())
+                .toList();
     }
 
     /**
@@ -57,28 +54,26 @@ public final class KeyAudit {
      * For a system without captures, it costs one listing.
      */
     public Flux<AuditedSystem> brief(Repository repository) {
-        return systems(
-                repository,
-                (audit, captured) -> captured.all().isEmpty()
-                        ? Mono.empty()
-                        : audit.of(Depth.HEAD, Extent.AS_FOUND, Progress.silent()));
+        return sequential(() -> systems(repository)
+                        .filter(SystemAudit::hasCaptures)
+                        .map(SystemAudit::brief)
+                        .toList())
+                .flatMapIterable(all -> all);
     }
 
     /** Audits one backup and the WAL that makes it consistent. Empty if the system has no keys of pg_tde. */
     public Mono<AuditedSystem> backup(Repository repository, BackupLabel label) {
-        return systems(repository, (audit, captured) -> captured.all().isEmpty() ? Mono.empty() : audit.of(label))
-                .next();
+        return sequential(() -> systems(repository)
+                .filter(SystemAudit::hasCaptures)
+                .flatMap(audit -> audit.backup(label).stream())
+                .findFirst()
+                .orElse(null));
     }
 
-    private static Flux<AuditedSystem> systems(
-            Repository repository, BiFunction<SystemAudit, Captured, Mono<AuditedSystem>> work) {
-        return Systems.of(repository.store())
-                .transform(inTurn(
-                        system -> new CaptureReading(repository, system)
-                                .all()
-                                .flatMap(captured ->
-                                        work.apply(new SystemAudit(repository, system, captured), captured)),
-                        1));
+    /** The captures of each system are read when the stream reaches it. */
+    private static Stream<SystemAudit> systems(Repository repository) {
+        return awaitList(Systems.of(repository.store())).stream()
+                .map(system -> new SystemAudit(repository, system, new CaptureReading(repository, system).all()));
     }
 
     /** Returns how many objects are read at once. */

@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -14,23 +18,36 @@ import io.tidemark.pipeline.inspect.keys.WalReading.Extent;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Audits the manifests and the WAL of one system, whose captures have been read already. */
+/** Audits the manifests and the WAL of one system, whose captures have been read already. Each audit needs a new object. */
 final class SystemAudit {
     /** Manifests of large clusters are long, and two at a time keep a processor busy. */
     private static final int MANIFESTS_AT_ONCE = 2;
 
+    private static final int SHOWN_DOUBTS = 20;
+
     private final Repository repository;
     private final SystemIdentifier system;
     private final Captured captured;
+    private final List<Backup> backups = new ArrayList<>();
+    private final List<String> doubts = new ArrayList<>();
+    private long moreDoubts;
 
     SystemAudit(Repository repository, SystemIdentifier system, Captured captured) {
         this.repository = repository;
         this.system = system;
         this.captured = captured;
+        captured.all().forEach(capture -> doubt(capture.problem()));
+    }
+
+    boolean hasCaptures() {
+        return !captured.all().isEmpty();
     }
 
     /**
@@ -38,54 +55,81 @@ final class SystemAudit {
      *
      * @param progress counts stored bytes of WAL
      */
-    Mono<AuditedSystem> of(Depth depth, Extent extent, Progress progress) {
-        return manifests()
-                .flatMapSequential(name -> manifest(name, depth), MANIFESTS_AT_ONCE, 1)
-                .collect(() -> new Findings(system, captured), Findings::add)
-                .flatMap(findings -> wal(findings, segments(), extent, progress));
+    AuditedSystem whole(Progress progress) {
+        progress.expect(await(segments().map(StoredObject::sizeBytes).reduce(0L, Long::sum)));
+        readManifests(Depth.FILES);
+        return withWal(segments(), Extent.ALL, progress);
     }
 
-    /** Audits only the names of WAL. For a system without captures, which should have no WAL that is stored as found. */
-    Mono<AuditedSystem> ofWal() {
-        return wal(new Findings(system, captured), segments(), Extent.AS_FOUND, Progress.silent());
+    /** Audits the beginnings of all manifests, and the WAL that is stored as found. */
+    AuditedSystem brief() {
+        readManifests(Depth.HEAD);
+        return namesOfWal();
+    }
+
+    /** Audits the names of WAL, and the facts of what is stored as found. A system without captures should have nothing of that. */
+    AuditedSystem namesOfWal() {
+        return withWal(segments(), Extent.AS_FOUND, Progress.silent());
     }
 
     /** Audits one backup and the WAL from its redo point to its end. Empty if there is no such backup. */
-    Mono<AuditedSystem> of(BackupLabel label) {
+    Optional<AuditedSystem> backup(BackupLabel label) {
         ObjectName name = ObjectNames.manifest(system, label);
-        return repository
-                .store()
-                .stat(name)
-                .flatMap(there -> manifest(name, Depth.FILES))
-                .flatMap(found -> {
-                    Findings findings = new Findings(system, captured);
-                    findings.add(found);
-                    Backup backup = found.backup();
-                    return wal(
-                            findings, backup == null ? Flux.empty() : segments(backup), Extent.ALL, Progress.silent());
-                });
+        if (awaitOptional(repository.store().stat(name)).isEmpty()) {
+            return Optional.empty();
+        }
+        add(await(manifest(name, Depth.FILES)));
+        return Optional.of(
+                withWal(backups.isEmpty() ? Flux.empty() : segments(backups.get(0)), Extent.ALL, Progress.silent()));
     }
 
-    /** Returns the size of all stored WAL, for {@link Progress#expect}. */
-    Mono<Long> storedBytes() {
-        return segments().map(StoredObject::sizeBytes).reduce(0L, Long::sum);
-    }
-
-    private Mono<AuditedSystem> wal(Findings findings, Flux<StoredObject> segments, Extent extent, Progress progress) {
-        return new WalReading(repository, captured, extent, progress)
-                .findings(segments)
-                .collect(() -> findings, Findings::add)
-                .map(all -> all.result(extent));
-    }
-
-    private Flux<ObjectName> manifests() {
-        return repository
+    private void readManifests(Depth depth) {
+        Flux<ObjectName> names = repository
                 .store()
                 .list(ObjectNames.backupPrefix(system))
                 .map(StoredObject::name)
-                .filter(name -> ObjectNames.parse(name)
-                        .filter(CatalogName.Manifest.class::isInstance)
-                        .isPresent());
+                .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Manifest);
+        awaitEach(names.flatMapSequential(name -> manifest(name, depth), MANIFESTS_AT_ONCE, 1), this::add);
+    }
+
+    private void add(ManifestFinding manifest) {
+        Backup backup = manifest.backup();
+        if (backup != null) {
+            KeyAudit.requireBounded(backups.size());
+            backups.add(backup);
+        }
+        doubt(manifest.doubt());
+    }
+
+    private void doubt(@Nullable String what) {
+        if (what != null && doubts.size() < SHOWN_DOUBTS) {
+            doubts.add(what);
+        } else if (what != null) {
+            moreDoubts++;
+        }
+    }
+
+    private AuditedSystem withWal(Flux<StoredObject> segments, Extent extent, Progress progress) {
+        WalStretches stretches = new WalStretches();
+        List<LoggedChange> changes = new ArrayList<>();
+        awaitEach(new WalReading(repository, captured, extent, progress).findings(segments), finding -> {
+            stretches.add(finding);
+            KeyAudit.requireBounded(changes.size());
+            changes.addAll(finding.changes());
+            doubt(finding.doubt());
+        });
+        if (moreDoubts > 0) {
+            doubts.add("and " + moreDoubts + " more");
+        }
+        return new AuditedSystem(
+                system,
+                captured.all(),
+                backups,
+                stretches.result().stream()
+                        .filter(stretch -> extent == Extent.ALL || stretch.isAsFound())
+                        .toList(),
+                changes,
+                doubts);
     }
 
     private Flux<StoredObject> segments() {
@@ -120,7 +164,7 @@ final class SystemAudit {
      * @param backup null if the manifest describes none, or cannot be read
      * @param doubt what could not be found out; null if everything is known
      */
-    record ManifestFinding(
+    private record ManifestFinding(
             @Nullable Backup backup, @Nullable String doubt) {}
 
     private Mono<ManifestFinding> manifest(ObjectName name, Depth depth) {

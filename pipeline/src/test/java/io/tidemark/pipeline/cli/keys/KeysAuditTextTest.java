@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
@@ -12,8 +13,10 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.KeyName;
 import io.tidemark.pipeline.inspect.keys.PlantedRepository;
+import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +71,9 @@ final class KeysAuditTextTest {
                     .asString()
                     .startsWith("do NOT destroy \"fxaes256-server\"");
             assertThat(code(planted, "fxaes256-server")).isEqualTo(ExitCode.REFUSED);
-            JsonObject json = KeysAuditJson.of(look(planted), new KeyName("fxaes256-server"));
+            JsonObject json = JsonParser.parseString(
+                            Json.of(AuditReport.of(look(planted), new KeyName("fxaes256-server"))))
+                    .getAsJsonObject();
             JsonObject destroying =
                     json.getAsJsonArray("systems").get(0).getAsJsonObject().getAsJsonObject("destroying");
             assertThat(destroying.get("safe").getAsBoolean()).isFalse();
@@ -88,8 +93,7 @@ final class KeysAuditTextTest {
 
     @Test
     void code_ifARepositoryCannotBeRead_isNeverThatOfASafeKey() {
-        KeysAuditCommand.Look away =
-                new KeysAuditCommand.Look(settings(), "/away", List.of(), new StoreFailed("it is away"));
+        AuditedRepository away = new AuditedRepository(settings(), "/away", List.of(), new StoreFailed("it is away"));
 
         assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"))).isEqualTo(ExitCode.STORE);
         assertThat(new KeysAuditText(List.of(away), new KeyName("any")).lines())
@@ -107,8 +111,8 @@ final class KeysAuditTextTest {
         return new KeysAuditText(List.of(look(planted)), key == null ? null : new KeyName(key)).lines();
     }
 
-    private static KeysAuditCommand.Look look(PlantedRepository planted) {
-        return new KeysAuditCommand.Look(settings(), "/backup/tidemark/prod", planted.audit(), null);
+    private static AuditedRepository look(PlantedRepository planted) {
+        return new AuditedRepository(settings(), "/backup/tidemark/prod", planted.audit(), null);
     }
 
     private static RepositorySettings settings() {

@@ -79,7 +79,7 @@ public final class PlantedRepository implements AutoCloseable {
 
     /** Returns the result of a full audit. */
     public List<AuditedSystem> audit() {
-        return one(new KeyAudit().of(repository, Progress.silent()).collectList());
+        return new KeyAudit().of(repository, Progress.silent());
     }
 
     /** Returns the result of a brief audit. */

@@ -2,8 +2,13 @@ package io.tidemark.pipeline.engine.operation.upkeep;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.inspect.keys.AuditedRepository;
+import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.keys.RecipientChoice;
@@ -17,6 +22,7 @@ import io.tidemark.pipeline.maintenance.keyset.RecipientStanding;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.util.List;
 import java.util.function.BiConsumer;
+import reactor.core.publisher.Mono;
 
 /** Shows and changes the keyset of a cluster, in all of its repositories. */
 public record KeysOperation(CommandContext context, ClusterSettings cluster) {
@@ -48,6 +54,17 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
         List<KeyRoot> roots = roots();
         KeysetPruning pruning = new KeysetPruning(context.keysets(cluster));
         return mode.isDryRun() ? pruning.plan(roots) : pruning.run(roots);
+    }
+
+    /** Finds out which of pg_tde's principal keys the objects of a repository need. A failure is part of the result. */
+    public AuditedRepository audit(RepositorySettings settings, Progress progress) {
+        String location = settings.place().of(cluster.name());
+        Mono<Repository> opening = context.open(cluster, settings);
+        try (Repository repository = await(opening)) {
+            return new AuditedRepository(settings, location, new KeyAudit().of(repository, progress), null);
+        } catch (RuntimeException failure) {
+            return new AuditedRepository(settings, location, List.of(), failure);
+        }
     }
 
     private KeysetRotation rotation() {

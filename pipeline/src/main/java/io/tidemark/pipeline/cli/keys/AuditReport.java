@@ -1,0 +1,195 @@
+package io.tidemark.pipeline.cli.keys;
+
+import com.google.gson.JsonObject;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CaptureName;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.inspect.keys.AuditedRepository;
+import io.tidemark.pipeline.inspect.keys.AuditedSystem;
+import io.tidemark.pipeline.inspect.keys.Destruction;
+import io.tidemark.pipeline.inspect.keys.KeyName;
+import io.tidemark.pipeline.inspect.keys.LoggedChange;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.tde.PrincipalKeyUse;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON of {@code keys audit} for one repository. {@code info} shows some of its parts, too. */
+public record AuditReport(
+        String repository,
+        String location,
+        @Json.Inline @Nullable Failed failed,
+        List<OfSystem> systems) {
+    record Failed(String error, int exitCode) {}
+
+    static AuditReport of(AuditedRepository audited, @Nullable KeyName name) {
+        Throwable failure = audited.failure();
+        return new AuditReport(
+                audited.repository().name(),
+                audited.location(),
+                failure == null
+                        ? null
+                        : new Failed(
+                                String.valueOf(failure.getMessage()),
+                                ExitCode.of(failure).number()),
+                all(audited.systems(), system -> OfSystem.of(system, name)));
+    }
+
+    record OfSystem(
+            SystemIdentifier system,
+            boolean needsPrincipalKeys,
+            List<OfCapture> captures,
+            List<Labelled> backups,
+            List<OfWal> wal,
+            List<OfChange> keyChanges,
+            List<String> notKnown,
+            @Json.IfPresent @Nullable Destroying destroying) {
+        static OfSystem of(AuditedSystem system, @Nullable KeyName name) {
+            return new OfSystem(
+                    system.system(),
+                    system.needsPrincipalKeys(),
+                    all(system.captures(), OfCapture::of),
+                    all(system.backups(), backup -> new Labelled(OfBackup.of(system, backup), backup.label())),
+                    all(system.wal(), OfWal::of),
+                    all(system.changes(), OfChange::of),
+                    system.doubts(),
+                    name == null ? null : Destroying.of(Destruction.of(system, name), name));
+        }
+    }
+
+    record OfCapture(
+            String node,
+            String capture,
+            Instant written,
+            boolean opens,
+            boolean internalKeysKept,
+            Map<String, JsonObject> principal,
+            @Json.IfPresent @Nullable String problem) {
+        static OfCapture of(AuditedSystem.Capture one) {
+            Map<String, JsonObject> principal = new TreeMap<>();
+            one.principals().forEach((file, key) -> principal.put(file, key.json()));
+            return new OfCapture(
+                    one.node().name(),
+                    one.name().value(),
+                    one.written(),
+                    one.problem() == null,
+                    one.keepsKeys(),
+                    principal,
+                    one.problem());
+        }
+    }
+
+    record Labelled(@Json.Inline OfBackup keys, BackupLabel label) {}
+
+    /** @param files null if the files of the backup were not read */
+    public record OfBackup(
+            List<JsonObject> needs,
+            List<JsonObject> principalKeys,
+            List<String> captures,
+            @Json.Inline @Nullable OfFiles files) {
+        public static OfBackup of(AuditedSystem system, AuditedSystem.Backup backup) {
+            return new OfBackup(
+                    all(system.needed(backup), PrincipalKeyUse::json),
+                    all(backup.principals(), PrincipalKeyUse::json),
+                    all(backup.captures(), CaptureName::value),
+                    backup.opened() < 0
+                            ? null
+                            : new OfFiles(backup.opened(), backup.asFound(), all(system.during(backup), OfChange::of)));
+        }
+    }
+
+    record OfFiles(long openedFiles, long asFoundFiles, List<OfChange> keyChanges) {}
+
+    /** One stretch of WAL. */
+    public record OfWal(
+            TimelineId timeline,
+            WalSegmentName first,
+            WalSegmentName last,
+            long segments,
+            Instant from,
+            Instant to,
+            boolean asFound,
+            AuditedSystem.Reading opensBy,
+            List<JsonObject> needsOneOf) {
+        public static OfWal of(AuditedSystem.Stretch one) {
+            return new OfWal(
+                    one.first().timeline(),
+                    one.first(),
+                    one.last(),
+                    one.segments(),
+                    one.from(),
+                    one.to(),
+                    one.isAsFound(),
+                    one.reading(),
+                    all(one.keys(), PrincipalKeyUse::json));
+        }
+    }
+
+    record OfChange(
+            TimelineId timeline,
+            Lsn lsn,
+            String what,
+            long database,
+            @Json.IfPresent @Nullable JsonObject principalKey,
+            Instant archived) {
+        static OfChange of(LoggedChange one) {
+            return new OfChange(
+                    one.timeline(),
+                    one.lsn(),
+                    one.change().what().toString(),
+                    one.change().database(),
+                    one.named().map(PrincipalKeyUse::json).orElse(null),
+                    one.archived());
+        }
+
+        static @Nullable OfChange ifAny(@Nullable LoggedChange one) {
+            return one == null ? null : of(one);
+        }
+    }
+
+    record Destroying(
+            String key,
+            boolean known,
+            boolean safe,
+            List<JsonObject> principalKeys,
+            List<BackupLabel> backups,
+            List<BackupLabel> unreadableBackups,
+            List<OfWal> wal,
+            List<InUse> inUse,
+            List<OfRestore> restoresWithOtherKeyOnly,
+            @Json.IfPresent @Nullable OfChange standbysNeedUntil) {
+        static Destroying of(Destruction one, KeyName name) {
+            return new Destroying(
+                    name.text(),
+                    one.isKnown(),
+                    one.isSafe(),
+                    all(one.keys(), PrincipalKeyUse::json),
+                    all(one.backups(), AuditedSystem.Backup::label),
+                    one.backups().stream()
+                            .filter(one::loses)
+                            .map(AuditedSystem.Backup::label)
+                            .toList(),
+                    all(one.wal(), OfWal::of),
+                    all(one.servers(), server -> new InUse(server.node().name(), server.files(), server.seen())),
+                    all(one.restores(), restore -> new OfRestore(restore.backup(), OfChange.ifAny(restore.from()))),
+                    OfChange.ifAny(one.lastChange()));
+        }
+    }
+
+    record InUse(String node, List<String> files, Instant seen) {}
+
+    record OfRestore(
+            BackupLabel backup, @Json.IfPresent @Nullable OfChange from) {}
+
+    private static <T, R> List<R> all(List<T> values, Function<T, R> shown) {
+        return values.stream().map(shown).toList();
+    }
+}

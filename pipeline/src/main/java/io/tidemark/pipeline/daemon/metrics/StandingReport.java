@@ -1,0 +1,139 @@
+package io.tidemark.pipeline.daemon.metrics;
+
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
+import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.restore.RestoreSource.Span;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON of a {@link Standing}. Every member is always there; its value is null if it is not known. */
+record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) {
+    static StandingReport of(Standing standing) {
+        return new StandingReport(
+                standing.clusters().stream()
+                        .map(cluster -> OfCluster.of(standing.at(), cluster))
+                        .toList(),
+                standing.expiries());
+    }
+
+    record OfCluster(
+            String name,
+            OfWal wal,
+            Map<String, Long> failures,
+            long fetchedFiles,
+            @Nullable OfSchedule schedule,
+            long backupMaxAgeSeconds,
+            List<OfRepository> repositories) {
+        static OfCluster of(Instant now, Standing.Cluster one) {
+            return new OfCluster(
+                    one.name(),
+                    OfWal.of(now, one.wal()),
+                    new TreeMap<>(one.failures()),
+                    one.fetched(),
+                    part(one.schedule(), OfSchedule::of),
+                    one.allowedBackupAge().toSeconds(),
+                    one.repositories().stream().map(OfRepository::of).toList());
+        }
+    }
+
+    record OfWal(
+            @Nullable Long waitingFiles,
+            @Nullable Long waitingBytes,
+            @Nullable Long oldestWaitingSeconds,
+            @Nullable Long diskFreeBytes,
+            @Nullable Long diskSizeBytes,
+            @Nullable Double writtenBytesPerSecond,
+            @Nullable Long diskLastsSeconds,
+            @Nullable String problem) {
+        static OfWal of(Instant now, Standing.Wal wal) {
+            WaitingWal waiting = part(wal.directory(), WalDirectory::waiting);
+            return new OfWal(
+                    part(waiting, WaitingWal::files),
+                    part(waiting, WaitingWal::bytes),
+                    part(
+                            part(waiting, WaitingWal::oldest),
+                            oldest -> Math.max(0, Duration.between(oldest, now).toSeconds())),
+                    part(wal.directory(), WalDirectory::freeBytes),
+                    part(wal.directory(), WalDirectory::sizeBytes),
+                    wal.bytesPerSecond(),
+                    wal.lasts().map(Duration::toSeconds).orElse(null),
+                    wal.problem());
+        }
+    }
+
+    record OfSchedule(
+            @Nullable Instant next,
+            @Nullable Instant runningSince,
+            @Nullable Instant lastTaken,
+            long taken,
+            long failures,
+            @Nullable Instant lastFailure,
+            @Nullable String lastFailureMessage) {
+        static OfSchedule of(Standing.Schedule one) {
+            return new OfSchedule(
+                    one.next(),
+                    one.since(),
+                    one.lastTaken(),
+                    one.taken(),
+                    one.failures(),
+                    part(one.lastFailure(), Standing.Fault::at),
+                    part(one.lastFailure(), Standing.Fault::message));
+        }
+    }
+
+    record OfRepository(
+            String name,
+            boolean required,
+            long archivedFiles,
+            long archivedBytes,
+            @Nullable Double archivedBytesPerSecond,
+            @Nullable Instant lastArchived,
+            Map<String, Long> errors,
+            @Nullable String lastError,
+            @Nullable String lastErrorKind,
+            @Nullable Instant lastErrorTime,
+            @Nullable Number backups,
+            @Nullable Instant lastBackup,
+            @Nullable Instant recoverableFrom,
+            @Nullable Instant recoverableUntil,
+            @Nullable Number gaps,
+            @Nullable Long behindSegments,
+            @Nullable Long freeBytes,
+            @Nullable Instant surveyed,
+            @Nullable String problem) {
+        static OfRepository of(Standing.Repository one) {
+            Standing.Fault error = one.lastError();
+            Span span = one.span();
+            return new OfRepository(
+                    one.name(),
+                    one.requirement() == Requirement.REQUIRED,
+                    one.files(),
+                    one.bytes(),
+                    one.bytesPerSecond(),
+                    one.lastArchived(),
+                    new TreeMap<>(one.errors()),
+                    part(error, Standing.Fault::message),
+                    part(error, Standing.Fault::kind),
+                    part(error, Standing.Fault::at),
+                    part(span, Span::backups),
+                    part(span, Span::lastBackup),
+                    part(span, Span::from),
+                    part(span, Span::until),
+                    part(span, Span::gaps),
+                    part(span, known -> one.behind()),
+                    one.freeBytes() < 0 ? null : one.freeBytes(),
+                    one.surveyed(),
+                    one.problem());
+        }
+    }
+
+    private static <T, R> @Nullable R part(@Nullable T whole, Function<T, @Nullable R> part) {
+        return whole == null ? null : part.apply(whole);
+    }
+}
