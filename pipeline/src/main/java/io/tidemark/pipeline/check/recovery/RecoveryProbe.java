@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;

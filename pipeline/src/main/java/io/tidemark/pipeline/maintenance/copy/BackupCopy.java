@@ -20,6 +20,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.maintenance.copy;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
@@ -11,6 +10,8 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;

@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.TimelineMark;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -49,8 +50,7 @@ public record Abandonment(MarkWriter writer) {
             Consumer<String> done) {
         List<Found> candidates = new ArrayList<>();
         for (Repository repository : repositories) {
-            for (Inventory system :
-                    RootInfo.of(repository).systems()) {
+            for (Inventory system : RootInfo.of(repository).systems()) {
                 TimelineMarks marks = await(TimelineMarks.of(repository.objects(), system.system()));
                 if (wanted == null || system.system().equals(wanted)) {
                     candidates.add(new Found(repository, system, marks));

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;

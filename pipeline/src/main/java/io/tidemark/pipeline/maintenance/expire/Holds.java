@@ -19,6 +19,8 @@ import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Phase;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;

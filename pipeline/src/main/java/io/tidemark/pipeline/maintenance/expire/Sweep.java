@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.NeededPacks;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;

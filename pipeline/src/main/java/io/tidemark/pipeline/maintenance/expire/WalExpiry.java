@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.maintenance.change.Deletion;

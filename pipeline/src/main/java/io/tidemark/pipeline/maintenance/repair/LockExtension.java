@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -9,6 +10,8 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.maintenance.change.Remarks;
