@@ -1,5 +1,11 @@
 package io.tidemark.pipeline.engine.console;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * Where an installation of Tidemark is.
  *

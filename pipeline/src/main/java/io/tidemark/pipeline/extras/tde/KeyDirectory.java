@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
