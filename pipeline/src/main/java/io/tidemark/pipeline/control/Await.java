@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -101,6 +102,22 @@ public final class Await {
                 consumer.accept(item);
                 signals.requestOne();
             }
+        }
+    }
+
+    /**
+     * Returns the first item that passes the test, and cancels the rest. The test runs on this thread, so it may wait too. The next item is asked for
+     * only after the test, because making it may be expensive.
+     */
+    public static <T> Optional<T> awaitFirst(Flux<T> items, Predicate<? super T> test) {
+        try (Signals<T> signals = new Signals<>(items, 1)) {
+            for (T item = signals.next(); item != null; item = signals.next()) {
+                if (test.test(item)) {
+                    return Optional.of(item);
+                }
+                signals.requestOne();
+            }
+            return Optional.empty();
         }
     }
 

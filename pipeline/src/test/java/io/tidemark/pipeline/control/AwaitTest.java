@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitFirst;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
@@ -74,6 +75,18 @@ final class AwaitTest {
         assertThatThrownBy(() -> awaitEach(items, item -> ahead.add(made.get() - item)))
                 .isInstanceOf(StoreFailed.class);
         assertThat(ahead).hasSize(1000).allMatch(count -> count < 32);
+    }
+
+    @Test
+    void awaitFirst_thatFindsItsItem_hasAskedForNoLaterOneAndCancels() {
+        AtomicInteger made = new AtomicInteger();
+        AtomicBoolean cancelled = new AtomicBoolean();
+        Flux<Integer> items = Flux.range(1, 1000).doOnNext(made::set).doOnCancel(() -> cancelled.set(true));
+
+        assertThat(awaitFirst(items, item -> item == 3)).contains(3);
+        assertThat(made).hasValue(3);
+        assertThat(cancelled).isTrue();
+        assertThat(awaitFirst(items, item -> false)).isEmpty();
     }
 
     @Test

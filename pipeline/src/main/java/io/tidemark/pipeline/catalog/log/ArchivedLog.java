@@ -29,6 +29,8 @@ import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -136,7 +138,7 @@ public final class ArchivedLog {
         return new TimelineSpans(objects, index, system, size).spans().collectList();
     }
 
-    SealedObjects objects() {
+    public SealedObjects objects() {
         return objects;
     }
 
@@ -164,6 +166,18 @@ public final class ArchivedLog {
                 .flatMapSequential(run -> known(run, question), RUNS_AT_ONCE, 1)
                 .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
+    }
+
+    /** Searches a path from its beginning; see {@link #search}. */
+    public Flux<SegmentLog> forwards(List<LogSpan> way, LogQuestion question) {
+        return search(way, LogSpan.Order.OLDEST_FIRST, question);
+    }
+
+    /** @param way the spans of one path, the oldest first, which is searched from its end */
+    public Flux<SegmentLog> backwards(List<LogSpan> way, LogQuestion question) {
+        List<LogSpan> reversed = new ArrayList<>(way);
+        Collections.reverse(reversed);
+        return search(reversed, LogSpan.Order.NEWEST_FIRST, question);
     }
 
     /** Segments of one directory, with what the index knows about them. */

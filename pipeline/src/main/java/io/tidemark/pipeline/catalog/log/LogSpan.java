@@ -1,13 +1,19 @@
 package io.tidemark.pipeline.catalog.log;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Consecutive segments of one timeline, the first and the last included. */
 public record LogSpan(WalSegmentName first, WalSegmentName last) {
+    /** A position after all WAL. */
+    public static final Lsn END = new Lsn(-1);
+
     public LogSpan {
         if (!first.timeline().equals(last.timeline()) || last.compareTo(first) < 0) {
             throw new IllegalArgumentException("no span of segments: " + first + " to " + last);
@@ -25,6 +31,20 @@ public record LogSpan(WalSegmentName first, WalSegmentName last) {
     /** Returns the number of segments. */
     public long count(WalSegmentSize size) {
         return Long.divideUnsigned(last.start(size).distanceFrom(first.start(size)), size.bytes()) + 1;
+    }
+
+    /** Returns the segments of these spans that hold the log from one position up to another, which is not included. */
+    public static List<LogSpan> between(List<LogSpan> spans, Lsn from, Lsn to, WalSegmentSize size) {
+        List<LogSpan> parts = new ArrayList<>();
+        for (LogSpan span : spans) {
+            WalSegmentName first = WalSegmentName.of(span.timeline(), from, size);
+            WalSegmentName last = WalSegmentName.of(span.timeline(), to.plus(-1), size);
+            if (first.compareTo(span.last) <= 0 && last.compareTo(span.first) >= 0) {
+                parts.add(
+                        new LogSpan(span.contains(first) ? first : span.first, span.contains(last) ? last : span.last));
+            }
+        }
+        return parts;
     }
 
     public enum Order {

@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.InvalidDatabase;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -14,11 +17,10 @@ import io.tidemark.pipeline.wal.rmgr.XactData;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Reads the records of a DROP DATABASE. PostgreSQL first marks the database as invalid, which takes effect at once. Then it
@@ -40,10 +42,8 @@ final class DatabaseDrop {
     }
 
     /** Returns the time of the commit; empty if it is not in the archive. */
-    Mono<Instant> committed() {
-        return Flux.just(segment, segment.next(log.segmentSize()))
-                .transform(inTurn(one -> first(one, this::commit), 1))
-                .next();
+    Optional<Instant> committed() {
+        return first(segment, this::commit).or(() -> first(segment.next(log.segmentSize()), this::commit));
     }
 
     private @Nullable Instant commit(WalRecord record) {
@@ -61,24 +61,27 @@ final class DatabaseDrop {
      *
      * @param way spans of one path through the timelines, the oldest first
      */
-    Mono<Lsn> begin(List<LogSpan> way) {
-        List<WalSegmentName> back = way.stream()
-                .flatMap(span -> span.names(log.segmentSize(), LogSpan.Order.OLDEST_FIRST))
-                .takeWhile(one -> !segment.start(log.segmentSize()).isBefore(one.start(log.segmentSize())))
+    Lsn begin(List<LogSpan> way) {
+        WalSegmentSize size = log.segmentSize();
+        List<WalSegmentName> before = way.stream()
+                .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST))
+                .takeWhile(one -> !segment.start(size).isBefore(one.start(size)))
                 .toList();
-        return Flux.range(1, back.size())
-                .map(i -> back.get(back.size() - i))
-                .transform(inTurn(one -> log.of(one).onErrorResume(ObjectMissing.class, missing -> Mono.empty()), 1))
-                // Search further back than the transaction's first record with an ID: the mark may be older.
-                .takeUntil(one -> {
-                    LogFacts.XidRange xids = one.facts().xids();
-                    return xids != null && xids.greatest() < removal.xid();
-                })
-                .transform(inTurn(one -> first(one.segment(), this::mark), 1))
-                .next()
-                // Minor versions before May 2023 write no mark. Then the database is complete until its files are
-                // removed.
-                .defaultIfEmpty(removal.lsn());
+        for (int i = before.size() - 1; i >= 0; i--) {
+            Optional<SegmentLog> stored = awaitOptional(log.of(before.get(i)).onErrorComplete(ObjectMissing.class));
+            Optional<Lsn> mark = stored.flatMap(one -> first(one.segment(), this::mark));
+            if (mark.isPresent()) {
+                return mark.get();
+            }
+            // Search further back than the transaction's first record with an ID: the mark may be older.
+            if (stored.map(one -> one.facts().xids())
+                    .filter(xids -> xids.greatest() < removal.xid())
+                    .isPresent()) {
+                break;
+            }
+        }
+        // Minor versions before May 2023 write no mark. Then the database is complete until its files are removed.
+        return removal.lsn();
     }
 
     private @Nullable Lsn mark(WalRecord record) {
@@ -88,17 +91,14 @@ final class DatabaseDrop {
                 : null;
     }
 
-    private <T> Mono<T> first(WalSegmentName in, Function<WalRecord, @Nullable T> wanted) {
-        return Mono.defer(() -> {
-            AtomicReference<@Nullable T> found = new AtomicReference<>();
-            return log.records(in, record -> {
-                        T value = found.get() == null ? wanted.apply(record) : null;
-                        if (value != null) {
-                            found.set(value);
-                        }
-                    })
-                    .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
-                    .then(Mono.fromSupplier(found::get));
-        });
+    private <T> Optional<T> first(WalSegmentName in, Function<WalRecord, @Nullable T> wanted) {
+        AtomicReference<@Nullable T> found = new AtomicReference<>();
+        awaitDone(log.records(in, record -> {
+                    if (found.get() == null) {
+                        found.set(wanted.apply(record));
+                    }
+                })
+                .onErrorComplete(ObjectMissing.class));
+        return Optional.ofNullable(found.get());
     }
 }

@@ -1,12 +1,10 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
@@ -24,10 +22,10 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -39,14 +37,13 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class DropSearch {
     private final ArchivedLog log;
-    private final SealedObjects objects;
+
     private final KeptNames kept;
 
-    /** @param objects of the same repository */
-    public DropSearch(ArchivedLog log, SealedObjects objects, Scheduler cpu) {
+    public DropSearch(ArchivedLog log, Scheduler cpu) {
         this.log = log;
-        this.objects = objects;
-        this.kept = new KeptNames(objects, log.system(), cpu);
+
+        this.kept = new KeptNames(log.objects(), log.system(), cpu);
     }
 
     /**
@@ -57,14 +54,13 @@ public final class DropSearch {
     private record Stretch(@Nullable Header backup, Lsn from, Lsn end) {}
 
     /**
-     * Returns the transactions, newest first, each with only those objects that fit.
+     * Returns the transactions, newest first, each with only those objects that fit. The stream reads and waits as it is consumed.
      *
      * @param way spans of one path through the timelines, the oldest first, without overlaps
      */
-    public Flux<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
-        return sequential(new Inventory(objects, log.system())::keptBackups)
-                .flatMapIterable(backups -> stretches(way, backups))
-                .transform(inTurn(stretch -> in(way, stretch, wanted), 1));
+    public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
+        return stretches(way, new Inventory(log.objects(), log.system()).keptBackups()).stream()
+                .flatMap(stretch -> in(way, stretch, wanted));
     }
 
     /**
@@ -74,14 +70,14 @@ public final class DropSearch {
      *
      * @param way as for {@link #newestFirst}
      */
-    public Mono<Lsn> lastPositionWith(List<LogSpan> way, RemovedObjects removed) {
+    public Lsn lastPositionWith(List<LogSpan> way, RemovedObjects removed) {
         return removed.isDatabase()
                 ? new DatabaseDrop(
                                 log,
                                 removed.segment(),
                                 new LogFacts.DatabaseRemoval(removed.lsn(), removed.xid(), removed.database()))
                         .begin(way)
-                : Mono.just(removed.lsn());
+                : removed.lsn();
     }
 
     private List<Stretch> stretches(List<LogSpan> way, List<Header> backups) {
@@ -97,7 +93,7 @@ public final class DropSearch {
             before = backup;
             from = backup.stop().lsn();
         }
-        stretches.add(new Stretch(before, from, new Lsn(-1)));
+        stretches.add(new Stretch(before, from, LogSpan.END));
         Collections.reverse(stretches);
         return stretches;
     }
@@ -117,43 +113,46 @@ public final class DropSearch {
         });
     }
 
-    private Flux<RemovedObjects> in(List<LogSpan> way, Stretch stretch, WantedName wanted) {
+    private Stream<RemovedObjects> in(List<LogSpan> way, Stretch stretch, WantedName wanted) {
         Header backup = stretch.backup();
-        List<LogSpan> spans = between(way, backup == null ? stretch.from() : backup.redo(), stretch.end());
+        List<LogSpan> spans =
+                LogSpan.between(way, backup == null ? stretch.from() : backup.redo(), stretch.end(), log.segmentSize());
         CatalogLog catalogs = new CatalogLog(wal(spans));
-        return catalogs.stored().flatMapMany(stored -> {
-            Optional<WalSegmentName> last = stored.stream()
-                    .filter(Inspected::removes)
-                    .map(Inspected::segment)
-                    .reduce((older, newer) -> newer);
-            if (last.isEmpty()) {
-                return Flux.empty();
-            }
-            KnownNames names = new KnownNames();
-            CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
-            return rows(backup)
-                    .doOnNext(row -> {
-                        names.add(row);
-                        files.addStored(row);
-                    })
-                    .then(Mono.defer(
-                            () -> catalogs.completed(stored, files, segment -> segment.compareTo(last.get()) <= 0)))
-                    .flatMapMany(new Replay(log, names, stretch.from(), stretch.end())::newestFirst)
-                    .mapNotNull(removed -> fitting(removed, wanted))
-                    .transform(inTurn(removed -> wanted.what() == WantedName.What.SCHEMA
-                            ? new SchemaDrop(log, files, removed)
-                                    .confirmed(between(
-                                            spans, Lsn.INVALID, removed.lsn().plus(1)))
-                            : Mono.just(removed)));
-        });
+        List<Inspected> stored = await(catalogs.stored());
+        WalSegmentName last = stored.stream()
+                .filter(Inspected::removes)
+                .map(Inspected::segment)
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        if (last == null) {
+            return Stream.empty();
+        }
+        KnownNames names = new KnownNames();
+        CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
+        // Without the rows of the backup, the search still works with the names in the log.
+        for (CatalogChange row : awaitOptional(
+                        Mono.justOrEmpty(backup).flatMap(kept::of).onErrorComplete(IntegrityFailed.class))
+                .orElse(List.of())) {
+            names.add(row);
+            files.addStored(row);
+        }
+        return new Replay(log, names, stretch.from(), stretch.end())
+                .newestFirst(await(catalogs.completed(stored, files, segment -> segment.compareTo(last) <= 0)))
+                .map(removed -> removed.with(removed.objects().stream()
+                        .filter(object -> wanted.fits(removed.databaseName(), object))
+                        .toList()))
+                .filter(removed -> !removed.objects().isEmpty())
+                .filter(removed -> wanted.what() != WantedName.What.SCHEMA
+                        || new SchemaDrop(log, files, removed)
+                                .isConfirmed(LogSpan.between(
+                                        spans, Lsn.INVALID, removed.lsn().plus(1), log.segmentSize())));
     }
 
     private CatalogLog.Wal wal(List<LogSpan> spans) {
         return new CatalogLog.Wal() {
             @Override
             public Flux<Inspected> search(LogQuestion question) {
-                return log.search(spans, LogSpan.Order.OLDEST_FIRST, question)
-                        .map(found -> new Inspected(found.segment(), found.facts()));
+                return log.forwards(spans, question).map(found -> new Inspected(found.segment(), found.facts()));
             }
 
             @Override
@@ -162,38 +161,5 @@ public final class DropSearch {
                 return log.records(segment, records, movedCatalogs);
             }
         };
-    }
-
-    /** Emits the rows with names in the backup. Without them the search still works with the names in the log. */
-    private Flux<CatalogChange> rows(@Nullable Header backup) {
-        return Mono.justOrEmpty(backup)
-                .flatMap(kept::of)
-                .onErrorComplete(IntegrityFailed.class)
-                .flatMapIterable(rows -> rows);
-    }
-
-    private List<LogSpan> between(List<LogSpan> way, Lsn from, Lsn end) {
-        WalSegmentSize size = log.segmentSize();
-        List<LogSpan> spans = new ArrayList<>();
-        for (LogSpan span : way) {
-            Lsn first = span.first().start(size);
-            Lsn last = span.last().start(size);
-            Lsn begin = from.alignedDown(size.bytes());
-            if (last.isBefore(begin) || !first.isBefore(end)) {
-                continue;
-            }
-            Lsn until = end.equals(new Lsn(-1)) ? last : end.plus(-1).alignedDown(size.bytes());
-            spans.add(new LogSpan(
-                    first.isBefore(begin) ? WalSegmentName.of(span.timeline(), begin, size) : span.first(),
-                    until.isBefore(last) ? WalSegmentName.of(span.timeline(), until, size) : span.last()));
-        }
-        return spans;
-    }
-
-    private static @Nullable RemovedObjects fitting(RemovedObjects removed, WantedName wanted) {
-        List<RemovedObject> objects = removed.objects().stream()
-                .filter(object -> wanted.fits(removed.databaseName(), object))
-                .toList();
-        return objects.isEmpty() ? null : removed.with(objects);
     }
 }

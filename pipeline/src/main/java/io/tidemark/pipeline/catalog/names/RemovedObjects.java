@@ -33,7 +33,7 @@ public record RemovedObjects(
         return objects.get(0).how() == RemovedObject.How.DATABASE_DROPPED;
     }
 
-    RemovedObjects at(Instant committed) {
+    public RemovedObjects at(Instant committed) {
         return new RemovedObjects(segment, lsn, xid, committed, database, databaseName, objects);
     }
 

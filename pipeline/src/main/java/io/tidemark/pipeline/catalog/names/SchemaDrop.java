@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitFirst;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -10,13 +11,10 @@ import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds out whether a transaction that dropped relations has dropped their schema too. The record that deletes a row does not say
@@ -42,27 +40,25 @@ final class SchemaDrop {
     }
 
     /**
-     * Emits the removal if the schema was dropped with it.
+     * Returns whether the schema was dropped with the relations.
      *
      * @param before the WAL up to the commit, the oldest first
      */
-    Mono<RemovedObjects> confirmed(List<LogSpan> before) {
-        List<LogSpan> backwards = new ArrayList<>(before);
-        Collections.reverse(backwards);
-        Flux<Boolean> earlier = log.search(
-                        backwards,
-                        LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.xids() != null && facts.xids().greatest() >= removed.xid())
-                .filter(found -> !found.segment().equals(removed.segment()))
-                .transform(inTurn(found -> read(found.segment()), 1));
+    boolean isConfirmed(List<LogSpan> before) {
         return read(removed.segment())
-                .flatMap(found -> found || xids.isEmpty() ? Mono.just(found) : earlier.any(one -> one))
-                .filter(found -> found)
-                .map(found -> removed);
+                || !xids.isEmpty()
+                        && awaitFirst(
+                                        log.backwards(
+                                                before,
+                                                facts -> facts.xids() != null
+                                                        && facts.xids().greatest() >= removed.xid()),
+                                        found -> !found.segment().equals(removed.segment()) && read(found.segment()))
+                                .isPresent();
     }
 
-    private Mono<Boolean> read(WalSegmentName segment) {
-        return log.records(segment, this::take).then(Mono.fromSupplier(() -> !Collections.disjoint(xids, deleting)));
+    private boolean read(WalSegmentName segment) {
+        awaitDone(log.records(segment, this::take));
+        return !Collections.disjoint(xids, deleting);
     }
 
     private void take(WalRecord record) {

@@ -17,49 +17,49 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.report.Answer;
+import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the report of {@code info} as text. It also compares the repositories with each other. */
 final class InfoText {
     private final String cluster;
-    private final List<InfoCommand.Look> looks;
+    private final List<Answer<Contents>> looks;
     private final TreeMap<SystemIdentifier, WalSegmentName> newest = new TreeMap<>();
 
-    InfoText(String cluster, List<InfoCommand.Look> looks) {
+    InfoText(String cluster, List<Answer<Contents>> looks) {
         this.cluster = cluster;
         this.looks = looks;
-        for (InfoCommand.Look look : looks) {
-            RootInfo info = look.info();
-            if (info != null) {
-                info.systems().forEach(this::raise);
-            }
+        for (Answer<Contents> look : looks) {
+            systems(look)
+                    .forEach(system -> Optional.ofNullable(system.lastSegment())
+                            .ifPresent(last -> newest.merge(
+                                    system.system(), last, BinaryOperator.maxBy(Comparator.naturalOrder()))));
         }
     }
 
-    private void raise(Inventory system) {
-        for (Timeline timeline : system.timelines()) {
-            WalSegmentName last = timeline.last();
-            if (last != null) {
-                newest.merge(system.system(), last, (a, b) -> a.compareTo(b) >= 0 ? a : b);
-            }
-        }
+    private static List<Inventory> systems(Answer<Contents> look) {
+        Contents contents = look.result();
+        return contents == null ? List.of() : contents.info().systems();
     }
 
     /** Returns one line for each system of which another repository has newer WAL. */
-    List<String> lags(InfoCommand.Look look) {
+    List<String> lags(Answer<Contents> look) {
         List<String> lags = new ArrayList<>();
-        RootInfo info = look.info();
-        if (info == null) {
+        if (look.result() == null) {
             return lags;
         }
         newest.forEach((system, last) -> {
-            Inventory here = info.systems().stream()
+            Inventory here = systems(look).stream()
                     .filter(candidate -> candidate.system().equals(system))
                     .findFirst()
                     .orElse(null);
@@ -85,15 +85,16 @@ final class InfoText {
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("cluster " + cluster);
-        for (InfoCommand.Look look : looks) {
+        for (Answer<Contents> look : looks) {
             lines.add("");
             lines.add("repository \"" + look.repository().name() + "\"  " + Printable.of(look.location()) + "  "
                     + (look.repository().required() ? "required" : "optional"));
-            RootInfo info = look.info();
-            if (info == null) {
+            Contents contents = look.result();
+            if (contents == null) {
                 lines.add("  " + Printable.of(ErrorText.inOneLine(look.failure())));
                 continue;
             }
+            RootInfo info = contents.info();
             lines.add("  cluster id  " + info.cluster());
             lines.add("  keyset      generation " + info.generation());
             if (info.systems().isEmpty()) {
@@ -101,7 +102,7 @@ final class InfoText {
             }
             info.systems().forEach(system -> {
                 add(lines, system);
-                add(lines, look.recoverable().get(system.system()));
+                add(lines, contents.recoverable().get(system.system()));
             });
             lags(look).forEach(lag -> lines.add("  lags        " + lag));
         }

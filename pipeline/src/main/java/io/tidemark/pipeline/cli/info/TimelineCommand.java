@@ -1,10 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -13,16 +10,18 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
+import io.tidemark.pipeline.engine.operation.report.Answer;
+import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.page.RecoveryPage;
-import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +31,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The command {@code timeline}: shows what can be recovered, and what happened when. */
@@ -84,29 +82,41 @@ public final class TimelineCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         if (json && html != null) {
             throw new UsageError("--json and --html: one of the two");
         }
         if (abandon != null) {
-            return decided(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
+            decide(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
+            return ExitCode.DONE;
         }
         if (undo || system != null) {
             throw new UsageError(
                     "--undo and --system-identifier need --abandon", "tidemark timeline --abandon 2 --undo");
         }
         ClusterSettings cluster = context.cluster();
-        return Flux.fromIterable(context.configuration().repositories(chosen))
-                .transform(inTurn(repository -> look(context, cluster, repository), 1))
-                .collectList()
-                .flatMap(looks -> told(context, looks.stream().map(Look::map).toList())
-                        .then(Mono.fromSupplier(() -> worst(looks))));
+        List<Answer<RecoveryMap>> answers =
+                new InfoOperation(context, cluster, context.configuration().repositories(chosen)).maps();
+        List<RepositoryMap> maps = answers.stream()
+                .map(answer -> new RepositoryMap(
+                        cluster.name(),
+                        answer.repository().name(),
+                        command(context, cluster),
+                        answer.result(),
+                        answer.failure() == null ? null : ErrorText.inOneLine(answer.failure())))
+                .toList();
+        if (html == null) {
+            print(context, maps);
+        } else if (html.equals("-")) {
+            context.console().out().print(RecoveryPage.file(maps));
+        } else {
+            Path target = OptionText.parsed("--html", html, context.workingDirectory()::resolve);
+            awaitDone(Mono.fromRunnable(() -> writePage(target, RecoveryPage.file(maps)))
+                    .subscribeOn(context.files()));
+        }
+        return InfoCommand.exitCode(answers);
     }
 
-    private Mono<ExitCode> decided(CommandContext context, TimelineId timeline) {
+    private void decide(CommandContext context, TimelineId timeline) {
         if (html != null) {
             throw new UsageError("--abandon and --html: one of the two");
         }
@@ -119,44 +129,19 @@ public final class TimelineCommand implements Verb {
                         timeline,
                         undo ? Abandonment.Decision.UNDO : Abandonment.Decision.ABANDON,
                         repository -> print(context, repository, timeline));
-        return Mono.just(ExitCode.DONE);
     }
+
+    private record Decided(String repository, long timeline, boolean abandoned) {}
 
     private void print(CommandContext context, String repository, TimelineId timeline) {
         if (json) {
-            JsonObject object = new JsonObject();
-            object.addProperty("repository", repository);
-            object.addProperty("timeline", timeline.number());
-            object.addProperty("abandoned", !undo);
-            context.console().out().println(object);
+            context.console().out().println(Json.of(new Decided(repository, timeline.number(), !undo)));
         } else {
             context.console()
                     .report(Console.Weight.GOOD)
                     .println("timeline " + timeline.number() + " in repository \"" + repository
                             + (undo ? "\" is not abandoned" : "\" is abandoned: restores pass it over"));
         }
-    }
-
-    private static ExitCode worst(List<Look> looks) {
-        ExitCode worst = ExitCode.DONE;
-        for (Look look : looks) {
-            Throwable failure = look.failure();
-            worst = failure == null ? worst : ExitCode.first(worst, ExitCode.of(failure));
-        }
-        return worst;
-    }
-
-    private Mono<Void> told(CommandContext context, List<RepositoryMap> maps) {
-        String file = html;
-        if (file == null) {
-            return Mono.fromRunnable(() -> print(context, maps));
-        }
-        String page = RecoveryPage.file(maps);
-        if (file.equals("-")) {
-            return Mono.fromRunnable(() -> context.console().out().print(page));
-        }
-        Path target = OptionText.parsed("--html", file, context.workingDirectory()::resolve);
-        return Mono.<Void>fromRunnable(() -> writePage(target, page)).subscribeOn(context.files());
     }
 
     /** Replaces the file as a whole, so that nobody sees half a page. The new file has the usual permissions. Blocks. */
@@ -183,7 +168,7 @@ public final class TimelineCommand implements Verb {
     private void print(CommandContext context, List<RepositoryMap> maps) {
         for (int i = 0; i < maps.size(); i++) {
             if (json) {
-                context.console().out().println(TimelineJson.of(maps.get(i)));
+                context.console().out().println(Json.of(TimelineReport.of(maps.get(i))));
                 continue;
             }
             if (i > 0) {
@@ -191,23 +176,6 @@ public final class TimelineCommand implements Verb {
             }
             TimelineText.lines(maps.get(i)).forEach(context.console().out()::println);
         }
-    }
-
-    /** @param failure null if the repository could be read */
-    private record Look(RepositoryMap map, @Nullable Throwable failure) {}
-
-    private static Mono<Look> look(CommandContext context, ClusterSettings cluster, RepositorySettings repository) {
-        String command = command(context, cluster);
-        return Mono.usingWhen(
-                        context.open(cluster, repository),
-                        opened -> sequential(
-                                () -> RecoveryMapReader.whole(context.clock()).of(opened)),
-                        opened -> Mono.fromRunnable(opened::close))
-                .map(map -> new Look(new RepositoryMap(cluster.name(), repository.name(), command, map, null), null))
-                .onErrorResume(failure -> Mono.just(new Look(
-                        new RepositoryMap(
-                                cluster.name(), repository.name(), command, null, ErrorText.inOneLine(failure)),
-                        failure)));
     }
 
     /** Returns the command for the page's examples. It is as short as possible, because people read it. */

@@ -1,7 +1,7 @@
 /**
  * The commands that show what the repositories contain: {@code info} and {@code timeline}.
  * Start with {@link io.tidemark.pipeline.cli.info.InfoCommand}.
- * Flow: repositories -> their contents -> text, JSON or, for the timeline, an HTML page.
+ * Flow: {@code InfoOperation} -> the repositories' contents -> text, JSON or, for the timeline, an HTML page.
  * Source: docs/repositories.md; docs/timeline.md.
  */
 @NullMarked

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.inspect.find.LogEvent;
+import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;

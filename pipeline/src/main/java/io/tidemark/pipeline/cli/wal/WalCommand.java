@@ -1,5 +1,11 @@
 package io.tidemark.pipeline.cli.wal;
 
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -7,4 +13,12 @@ import picocli.CommandLine.Command;
         description =
                 "Archived WAL: find events, list missing segments, show records, and decrypt segments that were stored while pg_tde's key was not available.",
         subcommands = {WalFindCommand.class, WalGapsCommand.class, WalInspectCommand.class, WalConvertCommand.class})
-public final class WalCommand {}
+public final class WalCommand {
+    /** Returns the operation for the options {@code --repository} and {@code --system-identifier}, which the subcommands share. */
+    static WalQueryOperation operation(CommandContext context, List<String> chosen, @Nullable String system) {
+        SystemIdentifier wanted =
+                system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
+        return new WalQueryOperation(
+                context, context.cluster(), context.configuration().repositories(chosen), wanted);
+    }
+}

@@ -1,31 +1,21 @@
 package io.tidemark.pipeline.cli.wal;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.sinks.InTurn.inTurn;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.ProductVersion;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.upkeep.ConvertOperation;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.keys.TdeProviders.StandIns;
-import io.tidemark.pipeline.maintenance.convert.Convert;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.convert.ConvertReport;
-import io.tidemark.pipeline.stage.Compress;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * {@code wal convert}: decrypts segments that archive-push had to store as pg_tde encrypted them, and stores them in the normal
@@ -51,30 +41,13 @@ final class WalConvertCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        ClusterSettings cluster = context.cluster();
-        Convert convert = new Convert(
-                context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
-                "tidemark " + ProductVersion.text(),
-                new Compress(context.configuration().compression().level(), context.cpu()),
-                context.clock(),
-                context.events());
-        return Flux.fromIterable(context.configuration().repositories(chosen))
-                .transform(inTurn(settings -> converted(context, cluster, settings, convert), 1))
-                .doOnNext(report -> print(context, report))
-                .collectList()
-                .map(WalConvertCommand::result);
-    }
-
-    private Mono<ConvertReport> converted(
-            CommandContext context, ClusterSettings cluster, RepositorySettings settings, Convert convert) {
-        return Mono.usingWhen(
-                context.open(cluster, settings),
-                opened -> dryRun ? convert.plan(opened) : convert.run(opened),
-                opened -> Mono.fromRunnable(opened::close));
+        List<ConvertReport> reports = new ArrayList<>();
+        new ConvertOperation(context, context.cluster())
+                .run(context.configuration().repositories(chosen), dryRun ? RunMode.DRY_RUN : RunMode.APPLY, report -> {
+                    print(context, report);
+                    reports.add(report);
+                });
+        return result(reports);
     }
 
     /**
@@ -101,7 +74,7 @@ final class WalConvertCommand implements Verb {
 
     private void print(CommandContext context, ConvertReport report) {
         if (json) {
-            context.console().out().println(json(report));
+            context.console().out().println(Json.of(new Shown(report, dryRun)));
         } else {
             boolean isLeft = report.problemCount() + report.closedCount() > 0;
             PrintStream lines = dryRun
@@ -128,22 +101,5 @@ final class WalConvertCommand implements Verb {
         }
     }
 
-    private JsonObject json(ConvertReport report) {
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", report.repository());
-        json.addProperty("dryRun", dryRun);
-        json.addProperty("asFound", report.asFound());
-        json.addProperty("converted", report.converted());
-        json.add("closed", texts(report.closed()));
-        json.addProperty("closedCount", report.closedCount());
-        json.add("problems", texts(report.problems()));
-        json.addProperty("problemCount", report.problemCount());
-        return json;
-    }
-
-    private static JsonArray texts(List<String> texts) {
-        JsonArray all = new JsonArray();
-        texts.forEach(all::add);
-        return all;
-    }
+    private record Shown(@Json.Inline ConvertReport report, boolean dryRun) {}
 }

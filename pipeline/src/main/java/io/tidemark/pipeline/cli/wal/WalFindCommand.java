@@ -1,27 +1,17 @@
 package io.tidemark.pipeline.cli.wal;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.sinks.InTurn.inTurn;
-
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;
-import io.tidemark.pipeline.cli.text.OptionText;
-import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
+import io.tidemark.pipeline.inspect.find.LogQuery;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** {@code wal find}: finds when something happened, and suggests the restore command for it. */
 @Command(
@@ -57,56 +47,15 @@ final class WalFindCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         LogQuery query = asked.query(context.clock().withZone(ZoneId.systemDefault()));
-        SystemIdentifier wanted =
-                system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
-        ClusterSettings cluster = context.cluster();
-        List<Throwable> failures = new ArrayList<>();
-        return Flux.fromIterable(context.configuration().repositories(chosen))
-                .transform(inTurn(
-                        repository -> answer(context, cluster, repository, wanted, query)
-                                .onErrorResume(failure -> {
-                                    failures.add(failure);
-                                    return Mono.empty();
-                                }),
-                        1))
-                .takeUntil(answer -> !answer.found().isNothing())
-                .reduce((before, next) -> next.found().isNothing() ? before : next)
-                .switchIfEmpty(Mono.error(() -> failures.isEmpty() ? nothingArchived() : failures.get(0)))
-                .map(answer -> {
-                    failures.forEach(failure -> context.console().err().println(ErrorText.of(failure)));
-                    WalFindText text = new WalFindText(answer, query, context.options(), ZoneId.systemDefault());
-                    if (json) {
-                        context.console().out().println(text.json());
-                    } else {
-                        text.print(context.console().out());
-                    }
-                    return ExitCode.DONE;
-                });
-    }
-
-    private static Mono<WalFindText.Answer> answer(
-            CommandContext context,
-            ClusterSettings cluster,
-            RepositorySettings repository,
-            @Nullable SystemIdentifier wanted,
-            LogQuery query) {
-        return Mono.usingWhen(
-                context.open(cluster, repository),
-                opened -> LogSearch.of(opened, wanted)
-                        .flatMap(search -> query.ask(search, context.cpu())
-                                .flatMap(found -> search.reach()
-                                        .map(reach -> new WalFindText.Answer(repository.name(), reach, found)))),
-                opened -> Mono.fromRunnable(opened::close));
-    }
-
-    private static StoreFailed nothingArchived() {
-        return new StoreFailed(
-                "no repository has WAL of this cluster, so nothing can be found in it",
-                "`tidemark check` shows whether PostgreSQL archives");
+        WalQueryOperation.Searched answer = WalCommand.operation(context, chosen, system)
+                .find(query, failure -> context.console().err().println(ErrorText.of(failure)));
+        WalFindText text = new WalFindText(answer, query, context.options(), ZoneId.systemDefault());
+        if (json) {
+            context.console().out().println(text.json());
+        } else {
+            text.print(context.console().out());
+        }
+        return ExitCode.DONE;
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.wal;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.TimeWindow;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.time.TimeReader;

@@ -1,38 +1,35 @@
 package io.tidemark.pipeline.cli.wal;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
 import io.tidemark.pipeline.inspect.find.LogEvent;
+import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the result of {@code wal find}: the events, which WAL was searched, and restore commands. */
-public final class WalFindText {
+final class WalFindText {
     private static final int SHOWN = 3;
 
-    private final Answer answer;
+    private final WalQueryOperation.Searched answer;
     private final String sought;
     private final ZoneId here;
     private final List<RestoreAdvice> advice;
 
-    /** The result from one repository. */
-    record Answer(String repository, LogSearch.Reach reach, LogQuery.Found found) {}
-
-    WalFindText(Answer answer, LogQuery query, GlobalOptions options, ZoneId here) {
+    WalFindText(WalQueryOperation.Searched answer, LogQuery query, GlobalOptions options, ZoneId here) {
         this.answer = answer;
         this.sought = query.sought();
         this.here = here;
@@ -113,64 +110,22 @@ public final class WalFindText {
                 + (one.subtransactions() == 0 ? "" : ", with " + one.subtransactions() + " subtransactions");
     }
 
-    JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", answer.repository());
-        json.addProperty("system", answer.reach().system().toString());
-        json.addProperty("from", time(answer.reach().from()));
-        json.addProperty("to", time(answer.reach().to()));
-        JsonArray events = new JsonArray();
-        answer.found().events().forEach(event -> events.add(of(event)));
-        answer.found().transactions().forEach(one -> events.add(of(one)));
-        json.add("events", events);
-        JsonArray restores = new JsonArray();
-        advice.forEach(one -> restores.add(one.command()));
-        json.add("restore", restores);
-        JsonArray notes = new JsonArray();
-        answer.found().notes().forEach(notes::add);
-        json.add("notes", notes);
-        return json;
-    }
+    private record Shown(
+            String repository,
+            @Json.Inline LogSearch.Reach reach,
+            List<Object> events,
+            List<String> restore,
+            List<String> notes) {}
 
-    public static JsonObject of(LogEvent event) {
-        JsonObject json = new JsonObject();
-        json.addProperty("event", word(event.kind()));
-        json.addProperty("time", UtcTime.format(event.time()));
-        json.addProperty("timeline", event.at().timeline().number());
-        json.addProperty("lsn", event.at().lsn().toString());
-        if (event.xid() != 0) {
-            json.addProperty("xid", event.xid());
-        }
-        if (event.kind() == LogEvent.Kind.RESTORE_POINT) {
-            json.addProperty("name", event.names().get(0));
-        } else if (event.kind().isLoss()) {
-            JsonArray names = new JsonArray();
-            event.names().forEach(names::add);
-            json.add("names", names);
-        }
-        return json;
-    }
-
-    private static JsonObject of(WrittenTransaction one) {
-        JsonObject json = new JsonObject();
-        json.addProperty("event", "transaction");
-        json.addProperty("time", time(one.time()));
-        json.addProperty("timeline", one.last().timeline().number());
-        json.addProperty("lsn", one.last().lsn().toString());
-        json.addProperty("xid", one.xid());
-        json.addProperty("outcome", word(one.outcome()));
-        json.addProperty("first", one.first().lsn().toString());
-        json.addProperty("records", one.records());
-        json.addProperty("bytes", one.bytes());
-        json.addProperty("subtransactions", one.subtransactions());
-        return json;
-    }
-
-    private static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static @Nullable String time(@Nullable Instant time) {
-        return time == null ? null : UtcTime.format(time);
+    String json() {
+        Stream<Object> events = Stream.concat(
+                answer.found().events().stream().map(LogEvent::shown),
+                answer.found().transactions().stream().map(WrittenTransaction::shown));
+        return Json.of(new Shown(
+                answer.repository(),
+                answer.reach(),
+                events.toList(),
+                advice.stream().map(RestoreAdvice::command).toList(),
+                answer.found().notes()));
     }
 }

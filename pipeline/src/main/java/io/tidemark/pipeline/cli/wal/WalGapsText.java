@@ -1,18 +1,16 @@
 package io.tidemark.pipeline.cli.wal;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.gaps.GapSearch;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The text of {@code wal gaps} for one repository. */
@@ -90,41 +88,36 @@ final class WalGapsText {
                                 : ", up to the end of that timeline");
     }
 
-    JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("repository", repository);
-        if (report == null) {
-            json.add("gaps", new JsonArray());
-            return json;
+    private record Shown(
+            String repository,
+            List<ShownGap> gaps,
+            @Json.Inline @Nullable Totals totals) {}
+
+    private record Totals(SystemIdentifier system, long moreSegments, long asFound, boolean newestCanBeRestored) {}
+
+    private record ShownGap(
+            long timeline,
+            @Json.Inline WalGap gap,
+            @Nullable Instant lostFrom,
+            @Nullable Instant lostTo) {
+        static ShownGap of(WalGap gap) {
+            WalGap.Lost lost = gap.lost();
+            return new ShownGap(
+                    gap.first().timeline().number(),
+                    gap,
+                    lost == null ? null : lost.from(),
+                    lost == null ? null : lost.to());
         }
-        json.addProperty("system", report.system().toString());
-        JsonArray gaps = new JsonArray();
-        report.gaps().forEach(gap -> gaps.add(of(gap)));
-        json.add("gaps", gaps);
-        json.addProperty("moreSegments", report.more());
-        json.addProperty("asFound", report.closed());
-        json.addProperty("newestCanBeRestored", report.blocking() == null);
-        return json;
     }
 
-    private static JsonObject of(WalGap gap) {
-        JsonObject json = new JsonObject();
-        json.addProperty("timeline", gap.first().timeline().number());
-        json.addProperty("first", gap.first().toString());
-        json.addProperty("last", gap.last().toString());
-        json.addProperty("segments", gap.segments());
-        json.addProperty("why", gap.why().name().toLowerCase(Locale.ROOT));
-        json.addProperty("lastCommit", time(gap.lastCommit()));
-        json.addProperty(
-                "backupBefore", gap.before() == null ? null : gap.before().value());
-        json.addProperty("backupAfter", gap.after() == null ? null : gap.after().value());
-        WalGap.Lost lost = gap.lost();
-        json.addProperty("lostFrom", lost == null ? null : UtcTime.format(lost.from()));
-        json.addProperty("lostTo", lost == null ? null : time(lost.to()));
-        return json;
-    }
-
-    private static @Nullable String time(@Nullable Instant time) {
-        return time == null ? null : UtcTime.format(time);
+    String json() {
+        return Json.of(
+                report == null
+                        ? new Shown(repository, List.of(), null)
+                        : new Shown(
+                                repository,
+                                report.gaps().stream().map(ShownGap::of).toList(),
+                                new Totals(
+                                        report.system(), report.more(), report.closed(), report.blocking() == null)));
     }
 }

@@ -1,30 +1,25 @@
 package io.tidemark.pipeline.cli.wal;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.sinks.InTurn.inTurn;
-
-import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TextTable;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.wal.LogSegment;
 import io.tidemark.pipeline.inspect.wal.RecordFilter;
 import io.tidemark.pipeline.inspect.wal.RecordStatistics;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** {@code wal inspect}: shows the records of one segment. */
 @Command(
@@ -99,63 +92,41 @@ final class WalInspectCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         RecordFilter filter = new RecordFilter(
                 managers.stream().map(WalInspectCommand::manager).collect(Collectors.toSet()),
                 xid,
                 relation == null ? null : relation(relation),
                 from == null ? null : OptionText.parsed("--from", from, Lsn::parse),
                 to == null ? null : OptionText.parsed("--to", to, Lsn::parse));
-        return segment.contains("/")
-                ? LogSegment.ofFile(context.workingDirectory().resolve(segment).normalize(), context.files())
-                        .flatMap(found -> shown(context, found, filter))
-                : archived(context, filter);
-    }
-
-    private Mono<ExitCode> archived(CommandContext context, RecordFilter filter) {
+        if (segment.contains("/")) {
+            return shown(
+                    context,
+                    LogSegment.ofFile(
+                            context.workingDirectory().resolve(segment).normalize(), context.files()),
+                    filter);
+        }
         if (!WalSegmentName.isName(segment)) {
             throw new UsageError(
                     "'" + Printable.of(segment) + "' is not the name of a WAL segment, which has 24 hexadecimal digits",
                     "`tidemark info` lists them; the path of a file needs a slash: ./" + Printable.of(segment));
         }
-        ClusterSettings cluster = context.cluster();
-        SystemIdentifier wanted =
-                system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse);
-        return Flux.fromIterable(context.configuration().repositories(chosen))
-                .transform(inTurn(
-                        repository -> Mono.usingWhen(
-                                context.open(cluster, repository),
-                                opened -> LogSegment.in(opened, wanted, WalSegmentName.parse(segment))
-                                        .flatMap(found -> shown(context, found, filter)),
-                                opened -> Mono.fromRunnable(opened::close)),
-                        1))
-                .next()
-                .switchIfEmpty(Mono.error(() -> new StoreFailed(
-                        "no repository has the segment " + segment, "`tidemark info` lists the archived WAL")));
+        return WalCommand.operation(context, chosen, system)
+                .read(WalSegmentName.parse(segment), found -> shown(context, found, filter));
     }
 
-    private Mono<ExitCode> shown(CommandContext context, LogSegment found, RecordFilter filter) {
-        return Mono.defer(() -> {
-            RecordStatistics sums = new RecordStatistics();
-            Consumer<WalRecord> show = statistics ? sums::add : printing(context);
-            return found.read(record -> {
-                        if (filter.test(record)) {
-                            show.accept(record);
-                        }
-                    })
-                    .map(List::of)
-                    .defaultIfEmpty(List.of())
-                    .map(early -> {
-                        if (statistics) {
-                            print(context, sums);
-                        }
-                        early.forEach(end -> tell(context, found, end));
-                        return ExitCode.DONE;
-                    });
+    private ExitCode shown(CommandContext context, LogSegment found, RecordFilter filter) {
+        RecordStatistics sums = new RecordStatistics();
+        Consumer<WalRecord> show = statistics ? sums::add : printing(context);
+        Optional<WalEnd> early = found.read(record -> {
+            if (filter.test(record)) {
+                show.accept(record);
+            }
         });
+        if (statistics) {
+            print(context, sums);
+        }
+        early.ifPresent(end -> tell(context, found, end));
+        return ExitCode.DONE;
     }
 
     private Consumer<WalRecord> printing(CommandContext context) {
@@ -167,28 +138,19 @@ final class WalInspectCommand implements Verb {
     }
 
     private void print(CommandContext context, RecordStatistics sums) {
+        if (json) {
+            sums.lines().forEach(line -> context.console().out().println(Json.of(line)));
+            return;
+        }
         TextTable table = new TextTable("manager", "type", "records", "bytes", "of whole pages");
-        for (RecordStatistics.Line line : sums.lines()) {
-            if (json) {
-                JsonObject object = new JsonObject();
-                object.addProperty("resourceManager", line.manager());
-                object.addProperty("type", line.type());
-                object.addProperty("records", line.records());
-                object.addProperty("bytes", line.bytes());
-                object.addProperty("imageBytes", line.imageBytes());
-                context.console().out().println(object);
-            } else {
-                table.row(
+        sums.lines()
+                .forEach(line -> table.row(
                         line.manager(),
                         line.type(),
                         Long.toString(line.records()),
                         Long.toString(line.bytes()),
-                        Long.toString(line.imageBytes()));
-            }
-        }
-        if (!json) {
-            table.print(context.console().out());
-        }
+                        Long.toString(line.imageBytes())));
+        table.print(context.console().out());
     }
 
     private static void tell(CommandContext context, LogSegment found, WalEnd end) {

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.wal;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.BlockReference;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -43,29 +43,42 @@ final class WalRecordText {
                 Locale.ROOT, "%-17s %10s  %-13s %-20s %8s  %s", "position", "xid", "manager", "type", "bytes", "what");
     }
 
-    static JsonObject json(WalRecord record) {
-        JsonObject json = new JsonObject();
-        json.addProperty("lsn", record.start().lsn().toString());
-        json.addProperty("end", record.end().toString());
-        json.addProperty("previous", record.previous().toString());
-        json.addProperty("xid", record.xid());
-        json.addProperty("resourceManager", record.resourceManager().toString());
-        json.addProperty("type", RecordName.of(record));
-        json.addProperty("bytes", record.totalLength());
-        json.addProperty("imageBytes", record.imageBytes());
-        RecordTime.of(record).ifPresent(time -> json.addProperty("time", time.toString()));
-        JsonArray blocks = new JsonArray();
-        for (BlockReference block : record.blocks()) {
-            JsonObject one = new JsonObject();
-            one.addProperty("relation", block.relation().toString());
-            one.addProperty("fork", block.fork().name().toLowerCase(Locale.ROOT));
-            one.addProperty("block", block.block());
-            one.addProperty("image", block.image() != null);
-            blocks.add(one);
-        }
-        json.add("blocks", blocks);
-        json.addProperty("description", meaning(MainData.of(record)));
-        return json;
+    /** @param time has only as many digits as it needs, unlike other times */
+    private record Shown(
+            Lsn lsn,
+            Lsn end,
+            Lsn previous,
+            long xid,
+            String resourceManager,
+            String type,
+            long bytes,
+            long imageBytes,
+            @Json.IfPresent @Nullable String time,
+            List<Block> blocks,
+            String description) {}
+
+    private record Block(String relation, String fork, long block, boolean image) {}
+
+    static String json(WalRecord record) {
+        List<Block> blocks = record.blocks().stream()
+                .map(block -> new Block(
+                        block.relation().toString(),
+                        block.fork().name().toLowerCase(Locale.ROOT),
+                        block.block(),
+                        block.image() != null))
+                .toList();
+        return Json.of(new Shown(
+                record.start().lsn(),
+                record.end(),
+                record.previous(),
+                record.xid(),
+                record.resourceManager().toString(),
+                RecordName.of(record),
+                record.totalLength(),
+                record.imageBytes(),
+                RecordTime.of(record).map(Object::toString).orElse(null),
+                blocks,
+                meaning(MainData.of(record))));
     }
 
     private static String description(WalRecord record) {

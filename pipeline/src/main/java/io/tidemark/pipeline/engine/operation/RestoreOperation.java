@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -138,7 +139,7 @@ public final class RestoreOperation {
     private Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement, RepositorySettings settings) {
         return Mono.usingWhen(
                 opening(request, settings),
-                opened -> TurningPointSearch.find(opened, request.asked(), statement, context.cpu()),
+                opened -> sequential(() -> TurningPointSearch.find(opened, request.asked(), statement, context.cpu())),
                 opened -> Mono.fromRunnable(opened::close));
     }
 

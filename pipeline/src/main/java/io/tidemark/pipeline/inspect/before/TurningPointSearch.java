@@ -1,22 +1,22 @@
 package io.tidemark.pipeline.inspect.before;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.DropSearch;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
-import io.tidemark.pipeline.inspect.find.TimelinePaths;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
@@ -24,12 +24,15 @@ import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -58,26 +61,24 @@ public final class TurningPointSearch {
      *
      * @param asked says which system and which timeline is meant
      */
-    public static Mono<TurningPoint> find(
+    public static TurningPoint find(
             Repository repository, RestoreRequest asked, UndoneStatement statement, Scheduler cpu) {
-        return ArchivedLog.of(repository, asked.system())
-                .delayUntil(log -> requireDecided(repository, log, asked))
-                .flatMap(log -> of(repository.name(), repository.objects(), log, asked.timeline(), cpu))
-                .switchIfEmpty(Mono.error(() -> new RefusedForSafety(
-                        repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
-                                + ", so what was dropped cannot be found",
-                        "tidemark info shows what the repository has")))
-                .flatMap(search -> search.find(statement));
-    }
-
-    private static Mono<Void> requireDecided(Repository repository, ArchivedLog log, RestoreRequest asked) {
-        return log.spans()
-                .filter(spans ->
-                        spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST)
-                .flatMap(spans -> sequential(() -> TimelinesInUse.of(repository, log.system())))
-                .filter(TimelinesInUse::isUndecided)
-                .flatMap(inUse -> Mono.error(
-                        ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of())));
+        Supplier<RefusedForSafety> noWal = () -> new RefusedForSafety(
+                repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
+                        + ", so what was dropped cannot be found",
+                "tidemark info shows what the repository has");
+        ArchivedLog log =
+                awaitOptional(ArchivedLog.of(repository, asked.system())).orElseThrow(noWal);
+        List<LogSpan> spans = await(log.spans());
+        if (spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST) {
+            TimelinesInUse inUse = TimelinesInUse.of(repository, log.system());
+            if (inUse.isUndecided()) {
+                throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
+            }
+        }
+        return of(repository.name(), log, spans, asked.timeline(), cpu)
+                .orElseThrow(noWal)
+                .find(statement);
     }
 
     /**
@@ -85,132 +86,78 @@ public final class TurningPointSearch {
      *
      * @param timeline null for the newest one that is not abandoned
      */
-    static Mono<TurningPointSearch> of(
-            String repository, SealedObjects objects, ArchivedLog log, @Nullable TimelineId timeline, Scheduler cpu) {
-        return log.spans()
-                .flatMap(spans -> timeline == null
-                        ? TimelinePaths.of(objects, log, spans)
-                                .flatMapIterable(paths -> paths)
-                                .next()
-                        : TimelinePaths.to(timeline, objects, log, spans))
-                .map(path -> new TurningPointSearch(repository, log, path, new DropSearch(log, objects, cpu)));
+    static Optional<TurningPointSearch> of(
+            String repository, ArchivedLog log, List<LogSpan> spans, @Nullable TimelineId timeline, Scheduler cpu) {
+        return ArchivedPath.all(
+                        log,
+                        spans.stream()
+                                .filter(span ->
+                                        timeline == null || span.timeline().compareTo(timeline) <= 0)
+                                .toList())
+                .stream()
+                .filter(path -> timeline == null || path.timeline().equals(timeline))
+                .findFirst()
+                .map(path -> new TurningPointSearch(repository, log, path, new DropSearch(log, cpu)));
     }
 
-    Mono<TurningPoint> find(UndoneStatement statement) {
-        return removals.newestFirst(path.spans(), statement.wanted())
+    TurningPoint find(UndoneStatement statement) {
+        List<LogSpan> way = path.spans();
+        List<TurningPoint.Other> found = removals.newestFirst(way, statement.wanted())
                 .filter(statement::isOf)
-                .take(1 + MOST_OTHERS)
-                .transform(inTurn(
-                        removed -> removals.lastPositionWith(path.spans(), removed)
-                                .map(position -> new TurningPoint.Other(removed, position)),
-                        1))
-                .collectList()
-                .delayUntil(found -> requireNoneSkipped(statement, found))
-                .flatMap(found -> found.isEmpty() ? nothing(statement) : turningPoint(found));
-    }
-
-    /** Fails if a segment that could not be read may hold a later statement of the same kind, or the only one. */
-    private Mono<Void> requireNoneSkipped(UndoneStatement statement, List<TurningPoint.Other> found) {
+                .limit(1 + MOST_OTHERS)
+                .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
+                .toList();
         Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
-        return Mono.justOrEmpty(log.firstUnreadable(
-                        segment -> segment.end(log.segmentSize()).isAfter(newest),
-                        "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
-                        found.isEmpty()
-                                ? "--time or --lsn restores to a point in the WAL before it"
-                                : "--lsn " + newest
-                                        + " --exclusive restores to just before the last one that was found"))
-                .flatMap(Mono::error);
-    }
-
-    private Mono<TurningPoint> turningPoint(List<TurningPoint.Other> found) {
-        TurningPoint.Other newest = found.get(0);
-        return later(newest)
-                .map(later -> new TurningPoint(
-                        repository,
-                        log.system(),
-                        newest.removed(),
-                        newest.position(),
-                        path.timeline(),
-                        later.count,
-                        later.until,
-                        found.subList(1, found.size())));
-    }
-
-    /** The transactions that were committed after a position, without the one that removed the object. */
-    private static final class Later {
-        private long count;
-        private @Nullable Instant until;
-
-        void add(long commits, Instant last) {
-            count += commits;
-            until = until == null || last.isAfter(until) ? last : until;
+        // A segment that could not be read may hold a later statement of the same kind, or the only one.
+        Optional<TidemarkException> skipped = log.firstUnreadable(
+                segment -> segment.end(path.size()).isAfter(newest),
+                "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
+                found.isEmpty()
+                        ? "--time or --lsn restores to a point in the WAL before it"
+                        : "--lsn " + newest + " --exclusive restores to just before the last one that was found");
+        if (skipped.isPresent()) {
+            throw skipped.get();
         }
-    }
-
-    private Mono<Later> later(TurningPoint.Other from) {
-        Lsn first = from.position().alignedDown(log.segmentSize().bytes());
-        Later later = new Later();
-        return log.search(behind(first), LogSpan.Order.OLDEST_FIRST, facts -> facts.ends() != null)
-                .transform(inTurn(
-                        found -> isAround(found.segment(), from) ? exactly(found, from, later) : add(found, later), 1))
-                .then(Mono.just(later));
-    }
-
-    private List<LogSpan> behind(Lsn first) {
-        List<LogSpan> spans = new ArrayList<>();
-        for (LogSpan span : path.spans()) {
-            if (!span.last().start(log.segmentSize()).isBefore(first)) {
-                spans.add(
-                        span.first().start(log.segmentSize()).isBefore(first)
-                                ? new LogSpan(WalSegmentName.of(span.timeline(), first, log.segmentSize()), span.last())
-                                : span);
-            }
+        if (found.isEmpty()) {
+            throw new RefusedForSafety(
+                    "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
+                            + way.get(0).first() + " to "
+                            + way.get(way.size() - 1).last(),
+                    hint(
+                            statement,
+                            removals.newestFirst(way, WantedName.ANY)
+                                    .limit(1000)
+                                    .toList()));
         }
-        return spans;
+        return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
     }
 
-    /**
-     * Returns whether the segment can contain the position or the commit of the removal, so that its records must be read one
-     * by one. The commit of a DROP DATABASE can be in the next segment.
-     */
-    private boolean isAround(WalSegmentName segment, TurningPoint.Other from) {
-        WalSegmentName removal = from.removed().segment();
-        return !segment.start(log.segmentSize())
-                .isAfter(removal.next(log.segmentSize()).start(log.segmentSize()));
-    }
-
-    private Mono<Void> exactly(SegmentLog found, TurningPoint.Other from, Later later) {
-        return log.records(found.segment(), record -> {
-                    if (!record.start().lsn().isBefore(from.position())
-                            && record.xid() != from.removed().xid()
+    /** Counts the transactions that were committed after a position, without the one that removed the object. */
+    private TurningPoint withLaterCommits(RemovedObjects removed, Lsn position, List<TurningPoint.Other> others) {
+        AtomicLong later = new AtomicLong();
+        AtomicReference<@Nullable Instant> until = new AtomicReference<>();
+        BiConsumer<Long, Instant> add = (commits, last) -> {
+            later.addAndGet(commits);
+            until.updateAndGet(known -> known == null || last.isAfter(known) ? last : known);
+        };
+        awaitEach(log.forwards(path.between(position, LogSpan.END), facts -> facts.ends() != null), found -> {
+            LogFacts.Ends ends = requireNonNull(found.facts().ends());
+            // The records around the removal are read one by one. The commit of a DROP DATABASE can be in the next
+            // segment.
+            if (!found.segment().start(path.size()).isAfter(removed.segment().end(path.size()))) {
+                awaitDone(log.records(found.segment(), record -> {
+                    if (!record.start().lsn().isBefore(position)
+                            && record.xid() != removed.xid()
                             && MainData.of(record) instanceof XactData.Commit commit) {
-                        later.add(1, commit.completion().time());
+                        add.accept(1L, commit.completion().time());
                     }
-                })
-                .then();
-    }
-
-    private static Mono<Void> add(SegmentLog found, Later later) {
-        LogFacts.Ends ends = found.facts().ends();
-        if (ends != null && ends.commits() > 0) {
-            later.add(ends.commits(), ends.to());
-        }
-        return Mono.empty();
-    }
-
-    private Mono<TurningPoint> nothing(UndoneStatement statement) {
-        return removals.newestFirst(path.spans(), WantedName.ANY)
-                .take(1000)
-                .collectList()
-                .flatMap(all -> Mono.error(new RefusedForSafety(
-                        "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
-                                + reach(),
-                        hint(statement, all))));
-    }
-
-    private String reach() {
-        return path.spans().get(0).first() + " to "
-                + path.spans().get(path.spans().size() - 1).last();
+                }));
+            } else if (ends.commits() > 0) {
+                add.accept(ends.commits(), ends.to());
+            }
+        });
+        return new TurningPoint(
+                repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others);
     }
 
     private static String hint(UndoneStatement statement, List<RemovedObjects> all) {

@@ -1,11 +1,19 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,38 +34,43 @@ import org.jspecify.annotations.Nullable;
  * @param spans all WAL on this path, the oldest first
  * @param own the part of {@code spans} that is on no path to a newer timeline
  */
-public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<LogSpan> own) {
+public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<LogSpan> own, WalSegmentSize size) {
     public ArchivedPath {
         spans = List.copyOf(spans);
         own = List.copyOf(own);
     }
 
     /**
-     * Returns all paths, the one to the newest timeline first. Those to abandoned timelines come last.
+     * Reads the history files, and returns all paths, the one to the newest timeline first. Those to abandoned timelines come last.
      *
-     * @param spans one for each timeline that has WAL
-     * @param histories the known history files; a timeline without one counts as having no ancestors
+     * @param spans one for each timeline that has WAL, ascending
      */
-    static List<ArchivedPath> all(
-            List<LogSpan> spans,
-            Map<TimelineId, TimelineHistory> histories,
-            Set<TimelineId> abandoned,
-            WalSegmentSize size) {
+    public static List<ArchivedPath> all(ArchivedLog log, List<LogSpan> spans) {
+        WalSegmentSize size = log.segmentSize();
         TreeMap<TimelineId, LogSpan> archived = new TreeMap<>();
         spans.forEach(span -> archived.put(span.timeline(), span));
+        Set<TimelineId> abandoned = spans.size() < 2
+                ? Set.of()
+                : new Inventory(log.objects(), log.system()).marks().abandoned();
         Map<TimelineId, WalSegmentName> taken = new HashMap<>();
         List<ArchivedPath> paths = new ArrayList<>();
         for (TimelineId timeline : archived.descendingKeySet().stream()
                 .sorted(Comparator.comparing(abandoned::contains))
                 .toList()) {
-            TimelineHistory history = histories.getOrDefault(timeline, TimelineHistory.none(timeline));
+            // If the history file is missing or damaged, the timeline counts as having no parent, and all of its WAL is
+            // searched.
+            TimelineHistory history = await(StoredHistory.orNone(log.objects(), log.system(), timeline)
+                    .onErrorReturn(
+                            why -> why instanceof TidemarkException ours && ours.kind() == FailureKind.INTEGRITY,
+                            TimelineHistory.none(timeline)));
             List<LogSpan> path = along(history, archived, size);
             List<LogSpan> own = path.stream()
                     .flatMap(span -> behind(taken.get(span.timeline()), span, size))
                     .toList();
             if (!own.isEmpty()) {
-                path.forEach(span -> taken.merge(span.timeline(), span.last(), (a, b) -> a.compareTo(b) >= 0 ? a : b));
-                paths.add(new ArchivedPath(history, path, own));
+                path.forEach(span ->
+                        taken.merge(span.timeline(), span.last(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+                paths.add(new ArchivedPath(history, path, own, size));
             }
         }
         return paths;
@@ -70,7 +84,7 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
             TimelineHistory history, Map<TimelineId, LogSpan> archived, WalSegmentSize size) {
         List<LogSpan> path = new ArrayList<>();
         LogSpan last = archived.get(history.timeline());
-        Lsn begun = new Lsn(-1);
+        Lsn begun = LogSpan.END;
         if (last != null) {
             path.add(last);
             begun = last.first().start(size);
@@ -109,18 +123,26 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
     }
 
     /** Returns the segments that hold the log from one position up to another, which is not included. */
-    public List<LogSpan> between(Lsn from, Lsn to, WalSegmentSize size) {
-        List<LogSpan> parts = new ArrayList<>();
-        for (LogSpan span : spans) {
-            WalSegmentName first = WalSegmentName.of(span.timeline(), from, size);
-            WalSegmentName last = WalSegmentName.of(span.timeline(), to.plus(-1), size);
-            if (first.compareTo(span.last()) <= 0 && last.compareTo(span.first()) >= 0) {
-                parts.add(new LogSpan(
-                        first.compareTo(span.first()) > 0 ? first : span.first(),
-                        last.compareTo(span.last()) < 0 ? last : span.last()));
+    public List<LogSpan> between(Lsn from, Lsn to) {
+        return LogSpan.between(spans, from, to, size);
+    }
+
+    /** Returns what is missing where the path changes from one timeline to the next: the end of the earlier one, or the beginning of the later one. */
+    public List<LogSpan> missingAtSwitches() {
+        List<LogSpan> missing = new ArrayList<>();
+        for (int i = 1; i < spans.size(); i++) {
+            WalSegmentName last = spans.get(i - 1).last();
+            WalSegmentName first = spans.get(i).first();
+            WalSegmentName shared = WalSegmentName.of(
+                    last.timeline(), history.endOf(last.timeline()).orElseThrow(), size);
+            if (last.next(size).compareTo(shared) < 0) {
+                missing.add(new LogSpan(last.next(size), shared.previous(size)));
+            }
+            if (shared.withTimeline(first.timeline()).compareTo(first) < 0) {
+                missing.add(new LogSpan(shared.withTimeline(first.timeline()), first.previous(size)));
             }
         }
-        return parts;
+        return missing;
     }
 
     public TimelineId timeline() {
@@ -130,6 +152,11 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
     /** Returns the position with the timeline on which it was written first. */
     WalLocation at(Lsn lsn) {
         return new WalLocation(history.ownerOf(lsn), lsn);
+    }
+
+    /** Returns whether the last byte of a backup's WAL is on this path. */
+    public boolean contains(Header backup) {
+        return contains(new WalLocation(backup.timeline(), backup.stop().lsn().plus(-1)));
     }
 
     public boolean contains(WalLocation location) {

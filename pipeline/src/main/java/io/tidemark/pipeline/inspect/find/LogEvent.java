@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.inspect.find;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +47,27 @@ public record LogEvent(
 
     public LogEvent {
         names = List.copyOf(names);
+    }
+
+    /** An event as JSON shows it. */
+    public record Shown(
+            Kind event,
+            Instant time,
+            long timeline,
+            Lsn lsn,
+            @Json.IfPresent @Nullable Long xid,
+            @Json.IfPresent @Nullable String name,
+            @Json.IfPresent @Nullable List<String> names) {}
+
+    public Shown shown() {
+        return new Shown(
+                kind,
+                time,
+                at.timeline().number(),
+                at.lsn(),
+                xid == 0 ? null : xid,
+                kind == Kind.RESTORE_POINT ? names.get(0) : null,
+                kind.isLoss() ? names : null);
     }
 
     LogEvent along(TimelineId timeline) {

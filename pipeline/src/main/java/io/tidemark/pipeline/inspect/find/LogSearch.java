@@ -1,5 +1,9 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitFirst;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -8,45 +12,46 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.log.LogSpan.Order;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XlogData;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Finds events in the archived WAL of one cluster to which a restore can go. It searches all timelines, and reports an event
- * once if two timelines share it. Missing segments are skipped, and so are those
- * that cannot be read or decrypted, which {@link Reach} names. So an empty result
- * does not prove that nothing happened.
+ * Finds events in the archived WAL of one cluster to which a restore can go. It searches all timelines, and reports an event once if two timelines
+ * share it. Missing segments are skipped, and so are those that cannot be read or decrypted, which {@link Reach} names. So an empty result does not
+ * prove that nothing happened.
  */
 public final class LogSearch {
     private static final int MOST_LOOKED_AT = 64;
 
-    private final SealedObjects objects;
     private final ArchivedLog log;
     private final List<ArchivedPath> paths;
 
-    private LogSearch(SealedObjects objects, ArchivedLog log, List<ArchivedPath> paths) {
-        this.objects = objects;
+    private LogSearch(ArchivedLog log, List<ArchivedPath> paths) {
         this.log = log;
         this.paths = List.copyOf(paths);
     }
@@ -62,136 +67,92 @@ public final class LogSearch {
             SystemIdentifier system,
             @Nullable Instant from,
             @Nullable Instant to,
-            SortedMap<WalSegmentName, String> unreadable) {}
+            @Json.Hidden SortedMap<WalSegmentName, String> unreadable) {}
 
     /**
      * Returns a search in the repository's WAL; empty if it has no WAL.
      *
      * @param wanted the cluster's system identifier; null for the newest cluster that has WAL
      */
-    public static Mono<LogSearch> of(Repository repository, @Nullable SystemIdentifier wanted) {
-        return ArchivedLog.of(repository, wanted).flatMap(log -> of(repository.objects(), log));
+    public static Optional<LogSearch> of(Repository repository, @Nullable SystemIdentifier wanted) {
+        return awaitOptional(ArchivedLog.of(repository, wanted)).map(LogSearch::of);
     }
 
-    static Mono<LogSearch> of(SealedObjects objects, ArchivedLog log) {
-        return log.spans()
-                .flatMap(spans -> TimelinePaths.of(objects, log, spans))
-                .map(paths -> new LogSearch(objects, log, paths));
+    static LogSearch of(ArchivedLog log) {
+        return new LogSearch(log, ArchivedPath.all(log, await(log.spans())));
     }
 
-    /**
-     * Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read
-     * them.
-     */
-    public LogSearch ofInspected() {
-        return new LogSearch(objects, log.ofInspected(), paths);
+    /** Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read them. */
+    LogSearch ofInspected() {
+        return new LogSearch(log.ofInspected(), paths);
     }
 
     /** Returns whether the search of {@link #ofInspected} has skipped segments. */
-    public boolean hasPassedOver() {
+    boolean hasPassedOver() {
         return log.hasPassedOver();
     }
 
-    /** Returns the period that the readable WAL covers. */
-    public Mono<Reach> reach() {
-        return Mono.zip(
-                end(Order.OLDEST_FIRST).map(found -> List.of(found.from())).defaultIfEmpty(List.of()),
-                end(Order.NEWEST_FIRST).map(found -> List.of(found.to())).defaultIfEmpty(List.of()),
-                (from, to) -> new Reach(
-                        log.system(),
-                        from.isEmpty() ? null : from.get(0),
-                        to.isEmpty() ? null : to.get(0),
-                        new TreeMap<>(log.unreadable())));
+    /** Returns the WAL on the way to the newest timeline. */
+    private List<LogSpan> newest() {
+        return paths.isEmpty() ? List.of() : paths.get(0).spans();
     }
 
-    private Mono<LogFacts.Ends> end(Order order) {
-        return Flux.fromIterable(paths)
-                .take(1)
-                .transform(inTurn(path -> search(path.spans(), order, facts -> facts.ends() != null), 1))
-                .next()
-                .mapNotNull(found -> found.facts().ends());
+    /** Returns the period that the readable WAL covers. */
+    public Reach reach() {
+        var ends = await(Mono.zip(
+                first(log.forwards(newest(), LogSearch::hasEnds)), first(log.backwards(newest(), LogSearch::hasEnds))));
+        return new Reach(
+                log.system(),
+                ends.getT1().map(LogFacts.Ends::from).orElse(null),
+                ends.getT2().map(LogFacts.Ends::to).orElse(null),
+                new TreeMap<>(log.unreadable()));
+    }
+
+    private static boolean hasEnds(LogFacts facts) {
+        return facts.ends() != null;
+    }
+
+    private static Mono<Optional<LogFacts.Ends>> first(Flux<SegmentLog> segments) {
+        return segments.next().mapNotNull(found -> found.facts().ends()).singleOptional();
     }
 
     /** Returns when the last transaction on the newest timeline was committed; empty if there is none. */
-    public Mono<Instant> lastCommit() {
-        return Flux.fromIterable(paths)
-                .take(1)
-                .transform(inTurn(
-                        path -> search(path.spans(), Order.NEWEST_FIRST, facts -> hasCommit(facts, Instant.MAX))
-                                .transform(inTurn(found -> lastCommit(path, found), 1)),
-                        1))
-                .next();
-    }
-
-    private Mono<Instant> lastCommit(ArchivedPath path, SegmentLog found) {
-        LogFacts.Ends ends = found.facts().ends();
-        if (ends != null && ends.aborts() == 0 && !found.facts().isCut(LogFacts.Part.ENDS)) {
-            return Mono.just(ends.to());
-        }
-        return Mono.defer(() -> {
-            NearestCommits last = new NearestCommits(Instant.MAX, 1, path);
-            return read(found, last)
-                    .then(Mono.defer(() -> Mono.justOrEmpty(NearestCommits.of(List.of(last), 1).stream()
-                            .map(LogEvent::time)
-                            .findFirst())));
-        });
+    Optional<Instant> lastCommit() {
+        return awaitOptional(log.backwards(newest(), facts -> hasCommit(facts, Instant.MAX))
+                .transform(inTurn(found -> found.lastCommit(log), 1))
+                .next());
     }
 
     /** Returns the commits that are next to a time, ordered by time: at most {@code most} before and {@code most} after it. */
-    public Mono<List<LogEvent>> commits(Instant time, int most) {
-        return Flux.fromIterable(paths)
-                .transform(inTurn(path -> near(path, new NearestCommits(time, most, path)), 1))
-                .collectList()
-                .map(near ->
-                        NearestCommits.of(near, most).stream().map(this::along).toList());
+    public List<LogEvent> commits(Instant time, int most) {
+        return NearestCommits.of(
+                        paths.stream().map(path -> near(path, time, most)).toList(), most)
+                .stream()
+                .map(this::along)
+                .toList();
     }
 
-    /** Returns whether all WAL between two records is archived. Only the first segments between them are checked. */
-    public Mono<Boolean> isWhole(WalLocation earlier, WalLocation later) {
-        WalSegmentSize size = log.segmentSize();
-        Lsn from = earlier.lsn().alignedDown(size.bytes()).plus(size.bytes());
-        Lsn to = later.lsn().alignedDown(size.bytes());
-        long segments = Math.min(MOST_LOOKED_AT, to.distanceFrom(from) / size.bytes());
-        return Flux.fromIterable(paths)
-                .filter(path -> segments > 0 && path.contains(earlier) && path.contains(later))
-                .take(1)
-                .transform(inTurn(
-                        path -> log.search(
-                                        path.between(from, from.plus(segments * size.bytes()), size),
-                                        Order.OLDEST_FIRST,
-                                        LogQuestion.ANYTHING)
-                                .count(),
-                        1))
-                .next()
-                .map(there -> there == segments)
-                .defaultIfEmpty(true);
+    /** Collects the commits next to a time on one path. After the newest segment with a commit before that time, only later commits follow. */
+    private NearestCommits near(ArchivedPath path, Instant time, int most) {
+        NearestCommits near = new NearestCommits(time, most, path);
+        AtomicReference<@Nullable WalSegmentName> newest = new AtomicReference<>();
+        awaitFirst(log.backwards(path.own(), facts -> hasCommit(facts, time)), found -> {
+            newest.compareAndSet(null, found.segment());
+            awaitDone(log.records(found.segment(), near));
+            return near.isFullBefore();
+        });
+        WalSegmentName read = newest.get();
+        if (!near.isFullAfter()) {
+            List<LogSpan> rest = read == null ? path.own() : ArchivedPath.behind(path.own(), read, path.size());
+            awaitFirst(log.forwards(rest, facts -> hasCommit(facts, Instant.MAX)), found -> {
+                awaitDone(log.records(found.segment(), near));
+                return near.isFullAfter();
+            });
+        }
+        return near;
     }
 
-    /**
-     * Collects the commits next to a time on one path. After the newest segment with a commit before that time, only later
-     * commits follow.
-     */
-    private Mono<NearestCommits> near(ArchivedPath path, NearestCommits near) {
-        LogQuestion before = facts -> hasCommit(facts, near.time());
-        return search(path.own(), Order.NEWEST_FIRST, before)
-                .transform(inTurn(found -> read(found, near), 1))
-                .takeUntil(found -> near.isFullBefore())
-                .map(SegmentLog::segment)
-                .reduce((newest, older) -> newest)
-                .map(newest -> ArchivedPath.behind(path.own(), newest, log.segmentSize()))
-                .defaultIfEmpty(path.own())
-                .flatMapMany(rest -> near.isFullAfter()
-                        ? Flux.empty()
-                        : search(rest, Order.OLDEST_FIRST, facts -> hasCommit(facts, Instant.MAX)))
-                .transform(inTurn(found -> read(found, near), 1))
-                .takeUntil(found -> near.isFullAfter())
-                .then(Mono.just(near));
-    }
-
-    /**
-     * Returns whether the segment may have a commit up to that time. If the segment's last record continues in the next
-     * segment, that record may be the only commit.
-     */
+    /** Returns whether the segment may have a commit up to that time. If the segment's last record continues in the next segment, that record may be the only commit. */
     private static boolean hasCommit(LogFacts facts, Instant until) {
         LogFacts.Ends ends = facts.ends();
         boolean isCut = facts.isCut(LogFacts.Part.ENDS);
@@ -200,8 +161,18 @@ public final class LogSearch {
                 : (ends.commits() > 0 || isCut) && !ends.from().isAfter(until);
     }
 
-    private Mono<SegmentLog> read(SegmentLog found, NearestCommits near) {
-        return log.records(found.segment(), near).then(Mono.just(found));
+    /** Returns whether all WAL between two records is archived. Only the first segments between them are checked. */
+    boolean isWhole(WalLocation earlier, WalLocation later) {
+        int bytes = log.segmentSize().bytes();
+        Lsn from = earlier.lsn().alignedDown(bytes).plus(bytes);
+        long segments = Math.min(MOST_LOOKED_AT, later.lsn().alignedDown(bytes).distanceFrom(from) / bytes);
+        return paths.stream()
+                .filter(path -> segments > 0 && path.contains(earlier) && path.contains(later))
+                .limit(1)
+                .allMatch(path ->
+                        await(log.forwards(path.between(from, from.plus(segments * bytes)), LogQuestion.ANYTHING)
+                                        .count())
+                                == segments);
     }
 
     /**
@@ -209,15 +180,17 @@ public final class LogSearch {
      *
      * @param name null for all names
      */
-    public Mono<List<LogEvent>> restorePoints(@Nullable String name, TimeWindow window, int most) {
+    List<LogEvent> restorePoints(@Nullable String name, TimeWindow window, int most) {
         Predicate<LogFacts.RestorePoint> wanted =
                 point -> (name == null || name.equals(point.name())) && window.contains(point.time());
         LogQuestion question = facts -> facts.isCut(LogFacts.Part.RESTORE_POINTS)
                 || facts.restorePoints().stream().anyMatch(wanted);
-        return newest(
-                question,
-                (path, found) -> restorePoints(found)
-                        .map(points -> points.stream()
+        return lastOf(most, path -> {
+            List<LogEvent> events = new ArrayList<>();
+            awaitFirst(log.backwards(path.own(), question), found -> {
+                events.addAll(
+                        0,
+                        restorePoints(found).stream()
                                 .filter(wanted)
                                 .map(point -> new LogEvent(
                                         LogEvent.Kind.RESTORE_POINT,
@@ -226,23 +199,24 @@ public final class LogSearch {
                                         point.time(),
                                         List.of(point.name()),
                                         null))
-                                .toList()),
-                most);
+                                .toList());
+                return events.size() >= most;
+            });
+            return events.stream().skip(Math.max(0, events.size() - most));
+        });
     }
 
-    private Mono<List<LogFacts.RestorePoint>> restorePoints(SegmentLog found) {
+    private List<LogFacts.RestorePoint> restorePoints(SegmentLog found) {
         if (!found.facts().isCut(LogFacts.Part.RESTORE_POINTS)) {
-            return Mono.just(found.facts().restorePoints());
+            return found.facts().restorePoints();
         }
-        return Mono.defer(() -> {
-            List<LogFacts.RestorePoint> all = new ArrayList<>();
-            return log.records(found.segment(), record -> {
-                        if (MainData.of(record) instanceof XlogData.RestorePoint point) {
-                            all.add(new LogFacts.RestorePoint(record.start().lsn(), point.time(), point.name()));
-                        }
-                    })
-                    .then(Mono.just(all));
-        });
+        List<LogFacts.RestorePoint> all = new ArrayList<>();
+        awaitDone(log.records(found.segment(), record -> {
+            if (MainData.of(record) instanceof XlogData.RestorePoint point) {
+                all.add(new LogFacts.RestorePoint(record.start().lsn(), point.time(), point.name()));
+            }
+        }));
+        return all;
     }
 
     /**
@@ -250,92 +224,71 @@ public final class LogSearch {
      *
      * @param cpu runs the reading of relation names out of backups
      */
-    public Mono<List<LogEvent>> losses(WantedName wanted, TimeWindow window, int most, Scheduler cpu) {
-        LossSearch search = new LossSearch(log, objects, cpu);
-        return Flux.fromIterable(paths)
-                .transform(
-                        inTurn(path -> search.newestFirst(path, wanted, window).take(most), 1))
-                .transform(events -> lastOf(events, most))
-                .single();
-    }
-
-    /**
-     * Returns the earliest time in the last segments of the newest timeline, so that a question can be limited to those.
-     * Returns {@link Instant#MIN} if there are not more segments than that.
-     */
-    public Mono<Instant> sinceLast(int segments) {
-        return paths.isEmpty() ? Mono.just(Instant.MIN) : new TimePositions(log, paths.get(0)).sinceLast(segments);
-    }
-
-    /**
-     * Returns the transactions that had a number, the oldest first. There is more than one only if transaction numbers have
-     * wrapped around.
-     */
-    public Mono<List<WrittenTransaction>> transactions(long xid) {
-        return Flux.fromIterable(paths)
-                .transform(inTurn(path -> new TransactionSearch(log, path).of(xid), 1))
-                .map(this::along)
-                .distinct(WrittenTransaction::last)
-                .sort(Comparator.comparing(found -> found.last().lsn()))
-                .collectList();
-    }
-
-    /** Returns the transactions that wrote the most WAL in a period, ordered by where they ended in the log. */
-    public Mono<List<WrittenTransaction>> biggest(TimeWindow window, int most) {
-        return Flux.fromIterable(paths)
-                .transform(inTurn(path -> new BiggestSearch(log, path).in(window, most), 1))
-                .map(this::along)
-                .distinct(WrittenTransaction::last)
-                .sort(Comparator.comparingLong(WrittenTransaction::bytes).reversed())
-                .take(most)
-                .sort(Comparator.comparing(found -> found.last().lsn()))
-                .collectList();
-    }
-
-    /** Reads the wanted events out of one segment. */
-    @FunctionalInterface
-    interface Reading {
-        Mono<List<LogEvent>> in(ArchivedPath path, SegmentLog found);
+    List<LogEvent> losses(WantedName wanted, TimeWindow window, int most, Scheduler cpu) {
+        LossSearch search = new LossSearch(log, cpu);
+        return lastOf(most, path -> search.newestFirst(path, wanted, window).limit(most));
     }
 
     /** Returns the newest events of all paths, ordered by time. */
-    Mono<List<LogEvent>> newest(LogQuestion question, Reading reading, int most) {
-        return Flux.fromIterable(paths)
-                .transform(inTurn(
-                        path -> search(path.own(), Order.NEWEST_FIRST, question)
-                                .transform(inTurn(found -> reading.in(path, found), 1))
-                                .concatMapIterable(events -> reversed(events))
-                                .take(most),
-                        1))
-                .transform(events -> lastOf(events, most))
-                .single();
-    }
-
-    private Mono<List<LogEvent>> lastOf(Flux<LogEvent> events, int most) {
-        return events.map(this::along)
+    private List<LogEvent> lastOf(int most, Function<ArchivedPath, Stream<LogEvent>> events) {
+        List<LogEvent> all = paths.stream()
+                .flatMap(events)
+                .map(this::along)
                 .distinct()
-                .sort(LogEvent.BY_TIME)
-                .collectList()
-                .map(all -> all.subList(Math.max(0, all.size() - most), all.size()));
+                .sorted(LogEvent.BY_TIME)
+                .toList();
+        return all.subList(Math.max(0, all.size() - most), all.size());
     }
 
-    private Flux<SegmentLog> search(List<LogSpan> spans, Order order, LogQuestion question) {
-        return log.search(order == Order.NEWEST_FIRST ? reversed(spans) : spans, order, question);
+    /**
+     * Returns the earliest end of a transaction in the last segments of the newest timeline, so that a question can be limited to those. Returns
+     * {@link Instant#MIN} if there are not more segments than that.
+     */
+    Instant sinceLast(int segments) {
+        List<LogSpan> spans = newest();
+        WalSegmentSize size = log.segmentSize();
+        long bytes = (long) segments * size.bytes();
+        Lsn end = spans.isEmpty()
+                ? Lsn.INVALID
+                : spans.get(spans.size() - 1).last().end(size);
+        if (spans.isEmpty() || !end.isAfter(spans.get(0).first().start(size).plus(bytes))) {
+            return Instant.MIN;
+        }
+        return await(first(
+                        log.forwards(LogSpan.between(spans, end.plus(-bytes), LogSpan.END, size), LogSearch::hasEnds)))
+                .map(LogFacts.Ends::from)
+                .orElse(Instant.MIN);
     }
 
-    private static <T> List<T> reversed(List<T> list) {
-        List<T> other = new ArrayList<>(list);
-        Collections.reverse(other);
-        return other;
+    /** Returns the transactions that had a number, the oldest first. There is more than one only if transaction numbers have wrapped around. */
+    List<WrittenTransaction> transactions(long xid) {
+        return onAllPaths(search -> search.of(xid))
+                .sorted(Comparator.comparing(found -> found.last().lsn()))
+                .toList();
+    }
+
+    /** Returns the transactions that wrote the most WAL in a period, ordered by where they ended in the log. */
+    List<WrittenTransaction> biggest(TimeWindow window, int most) {
+        return onAllPaths(search -> search.biggest(window, most))
+                .sorted(Comparator.comparingLong(WrittenTransaction::bytes).reversed())
+                .limit(most)
+                .sorted(Comparator.comparing(found -> found.last().lsn()))
+                .toList();
+    }
+
+    private Stream<WrittenTransaction> onAllPaths(Function<TransactionSearch, List<WrittenTransaction>> question) {
+        Map<WalLocation, WrittenTransaction> all = new LinkedHashMap<>();
+        for (ArchivedPath path : paths) {
+            question.apply(new TransactionSearch(log, path))
+                    .forEach(found ->
+                            all.putIfAbsent(found.last(), paths.size() < 2 ? found : found.along(along(found.last()))));
+        }
+        return all.values().stream();
     }
 
     /** Adds the timeline that a restore must follow, if there are several. */
     private LogEvent along(LogEvent event) {
         return paths.size() < 2 ? event : event.along(along(event.at()));
-    }
-
-    private WrittenTransaction along(WrittenTransaction found) {
-        return paths.size() < 2 ? found : found.along(along(found.last()));
     }
 
     private TimelineId along(WalLocation location) {

@@ -1,13 +1,12 @@
 package io.tidemark.pipeline.inspect.find;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.names.DropSearch;
@@ -15,81 +14,68 @@ import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
+import java.util.stream.Stream;
 import reactor.core.scheduler.Scheduler;
 
 /** Finds what was dropped and truncated, and returns it as events. */
 final class LossSearch {
     private final ArchivedLog log;
-    private final SealedObjects objects;
+
     private final DropSearch removals;
 
     /** @param cpu runs the reading of relation names out of backups */
-    LossSearch(ArchivedLog log, SealedObjects objects, Scheduler cpu) {
+    LossSearch(ArchivedLog log, Scheduler cpu) {
         this.log = log;
-        this.objects = objects;
-        this.removals = new DropSearch(log, objects, cpu);
+
+        this.removals = new DropSearch(log, cpu);
     }
 
-    Flux<LogEvent> newestFirst(ArchivedPath path, WantedName wanted, TimeWindow window) {
-        return needed(path, window.from())
-                .flatMapMany(from -> removals.newestFirst(path.between(from, new Lsn(-1), log.segmentSize()), wanted))
-                .transform(inTurn(removed -> time(removed).map(time -> new Timed(removed, time)), 1))
-                .takeWhile(timed -> !timed.time().isBefore(window.from()))
-                .filter(timed -> window.contains(timed.time()))
-                .transform(inTurn(
-                        timed -> removals.lastPositionWith(path.spans(), timed.removed())
-                                .flatMapIterable(lsn -> events(path, timed, lsn)),
-                        1));
+    Stream<LogEvent> newestFirst(ArchivedPath path, WantedName wanted, TimeWindow window) {
+        return removals.newestFirst(path.between(needed(path, window), LogSpan.END), wanted)
+                .map(this::timed)
+                .takeWhile(removed -> !requireNonNull(removed.time()).isBefore(window.from()))
+                .filter(removed -> window.contains(requireNonNull(removed.time())))
+                .flatMap(removed -> events(path, removed).stream());
     }
 
     /** Returns where the search must begin: at the last backup before the window, because it has the names of the relations. */
-    private Mono<Lsn> needed(ArchivedPath path, Instant from) {
-        return new TimePositions(log, path)
-                .begin(from)
-                .filter(Lsn::isValid)
-                .flatMap(begin -> sequential(new Inventory(objects, log.system())::keptBackups)
-                        .flatMapIterable(backups -> backups)
-                        .filter(backup -> !backup.stop().lsn().isAfter(begin)
-                                && path.contains(new WalLocation(
-                                        backup.timeline(), backup.stop().lsn().plus(-1))))
-                        .map(Header::redo)
-                        .reduce((a, b) -> a.isAfter(b) ? a : b))
-                .defaultIfEmpty(Lsn.INVALID);
+    private Lsn needed(ArchivedPath path, TimeWindow window) {
+        Lsn begin = window.begin(log, path);
+        return !begin.isValid()
+                ? Lsn.INVALID
+                : new Inventory(log.objects(), log.system())
+                        .keptBackups().stream()
+                                .filter(backup -> !backup.stop().lsn().isAfter(begin) && path.contains(backup))
+                                .map(Header::redo)
+                                .max(Comparator.naturalOrder())
+                                .orElse(Lsn.INVALID);
     }
 
-    private record Timed(RemovedObjects removed, Instant time) {}
-
-    /**
-     * Returns when the removal was committed. If the commit of a DROP DATABASE is not archived, this is the last time in its
-     * segment.
-     */
-    private Mono<Instant> time(RemovedObjects removed) {
-        Instant committed = removed.time();
-        return committed != null
-                ? Mono.just(committed)
-                : log.of(removed.segment()).map(LossSearch::lastTime);
-    }
-
-    private static Instant lastTime(SegmentLog segment) {
+    /** If the commit of a DROP DATABASE is not archived, the last time in its segment stands in for it. */
+    private RemovedObjects timed(RemovedObjects removed) {
+        if (removed.time() != null) {
+            return removed;
+        }
+        SegmentLog segment = await(log.of(removed.segment()));
         LogFacts.Ends ends = segment.facts().ends();
-        return ends == null ? segment.archived() : ends.to();
+        return removed.at(ends == null ? segment.archived() : ends.to());
     }
 
     /** Returns one event for drops and one for truncations, since one transaction can do both. */
-    private static List<LogEvent> events(ArchivedPath path, Timed timed, Lsn lsn) {
+    private List<LogEvent> events(ArchivedPath path, RemovedObjects removed) {
+        Lsn lsn = removals.lastPositionWith(path.spans(), removed);
         List<LogEvent> events = new ArrayList<>();
         for (RemovedObject.How how : RemovedObject.How.values()) {
-            List<String> names = timed.removed().objects().stream()
+            List<String> names = removed.objects().stream()
                     .filter(object -> object.how() == how)
-                    .map(object -> name(timed.removed(), object))
+                    .map(object -> name(removed, object))
                     .toList();
             if (!names.isEmpty()) {
-                events.add(new LogEvent(kind(how), path.at(lsn), timed.removed().xid(), timed.time(), names, null));
+                events.add(new LogEvent(
+                        kind(how), path.at(lsn), removed.xid(), requireNonNull(removed.time()), names, null));
             }
         }
         return events;

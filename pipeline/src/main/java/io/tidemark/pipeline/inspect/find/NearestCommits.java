@@ -55,10 +55,6 @@ final class NearestCommits implements Consumer<WalRecord> {
         }
     }
 
-    Instant time() {
-        return time;
-    }
-
     boolean isFullBefore() {
         return before.size() >= most;
     }

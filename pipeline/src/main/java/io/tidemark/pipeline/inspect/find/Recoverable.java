@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.inspect.find;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.util.function.Tuples;
 
 /**
  * The period to which a cluster can be recovered from one repository.
@@ -39,42 +40,36 @@ public record Recoverable(
     }
 
     /**
-     * Emits one result. An error is reported in {@code problem}, so that the caller can still show everything else about the
+     * An error is reported in {@code problem}, so that the caller can still show everything else about the
      * repository.
      */
-    public static Mono<Recoverable> of(Repository repository, Inventory listed) {
-        SystemIdentifier system = listed.system();
-        return Mono.zip(
-                        sequential(() -> RestoreSource.of(repository).span(system)),
-                        LogSearch.of(repository, system)
-                                .flatMap(search -> Mono.zip(
-                                        search.lastCommit().map(Optional::of).defaultIfEmpty(Optional.empty()),
-                                        search.ofInspected().restorePoints(null, TimeWindow.ALL, MOST_POINTS),
-                                        (last, points) -> new Recoverable(
-                                                null, null, last.orElse(null), points, TimelinesInUse.NO_CHOICE, "")))
-                                .defaultIfEmpty(
-                                        new Recoverable(null, null, null, List.of(), TimelinesInUse.NO_CHOICE, "")),
-                        (span, log) -> span.map(log::with).orElse(log))
-                .zipWith(sequential(() -> TimelinesInUse.of(repository, listed)), Recoverable::with)
-                .onErrorResume(failure -> Mono.just(new Recoverable(
-                        null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()))));
-    }
-
-    /**
-     * Adds the period of a restore. Without gaps it ends at the last commit, because segments are archived some time after the
-     * last commit in them.
-     */
-    private Recoverable with(Span span) {
-        Instant from = span.from();
-        Instant until = span.until();
-        Instant last = lastCommit;
-        boolean isKnown = from != null && last != null && span.gaps() == 0 && !last.isBefore(from);
-        return new Recoverable(from, isKnown ? last : until, lastCommit, restorePoints, timelines, problem);
-    }
-
-    private Recoverable with(TimelinesInUse inUse) {
-        return inUse.isUndecided()
-                ? new Recoverable(null, null, lastCommit, restorePoints, inUse, problem)
-                : new Recoverable(from, until, lastCommit, restorePoints, inUse, problem);
+    public static Recoverable of(Repository repository, Inventory system) {
+        try {
+            var read = await(Mono.zip(
+                    sequential(() -> RestoreSource.of(repository).span(system.system())),
+                    sequential(() -> TimelinesInUse.of(repository, system)),
+                    sequential(() -> LogSearch.of(repository, system.system()).orElse(null))
+                            .flatMap(search -> Mono.zip(
+                                    sequential(search::lastCommit),
+                                    sequential(() ->
+                                            search.ofInspected().restorePoints(null, TimeWindow.ALL, MOST_POINTS))))
+                            .defaultIfEmpty(Tuples.of(Optional.empty(), List.of()))));
+            Optional<Span> span = read.getT1().filter(any -> !read.getT2().isUndecided());
+            Instant from = span.map(Span::from).orElse(null);
+            Instant last = read.getT3().getT1().orElse(null);
+            // Without gaps the period ends at the last commit, because segments are archived some time after the last
+            // commit in them.
+            boolean isKnown = from != null && last != null && span.orElseThrow().gaps() == 0 && !last.isBefore(from);
+            return new Recoverable(
+                    from,
+                    isKnown ? last : span.map(Span::until).orElse(null),
+                    last,
+                    read.getT3().getT2(),
+                    read.getT2(),
+                    "");
+        } catch (RuntimeException failure) {
+            return new Recoverable(
+                    null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()));
+        }
     }
 }

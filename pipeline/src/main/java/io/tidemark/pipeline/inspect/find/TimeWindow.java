@@ -1,8 +1,13 @@
 package io.tidemark.pipeline.inspect.find;
 
-import io.tidemark.pipeline.wal.log.LogFacts;
+import static io.tidemark.pipeline.control.Await.awaitFirst;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /** A period of time, including both ends. */
 public record TimeWindow(Instant from, Instant to) {
@@ -18,8 +23,37 @@ public record TimeWindow(Instant from, Instant to) {
         return !time.isBefore(from) && !time.isAfter(to);
     }
 
-    /** Returns whether transactions may have ended in the period. */
-    boolean touches(LogFacts.@Nullable Ends ends) {
-        return ends != null && !ends.to().isBefore(from) && !ends.from().isAfter(to);
+    /**
+     * Returns the end of the last segment whose transactions all ended before the period, or {@link Lsn#INVALID} if there is no such segment. The following
+     * segments may contain no end of a transaction, but records of a long one that ended later.
+     */
+    Lsn begin(ArchivedLog log, ArchivedPath path) {
+        // The index answers for several segments together, and only some of them may match. So each segment is checked
+        // again.
+        return from.equals(Instant.MIN)
+                ? Lsn.INVALID
+                : awaitFirst(
+                                log.backwards(
+                                        path.spans(),
+                                        facts -> facts.ends() != null
+                                                && facts.ends().from().isBefore(from)),
+                                found -> requireNonNull(found.facts().ends())
+                                        .to()
+                                        .isBefore(from))
+                        .map(found -> found.segment().end(path.size()))
+                        .orElse(Lsn.INVALID);
+    }
+
+    /** Returns the end of the first segment in which a transaction ended after the period. */
+    Lsn end(ArchivedLog log, ArchivedPath path) {
+        return to.equals(Instant.MAX)
+                ? LogSpan.END
+                : awaitOptional(log.forwards(
+                                        path.spans(),
+                                        facts -> facts.ends() != null
+                                                && facts.ends().to().isAfter(to))
+                                .next())
+                        .map(found -> found.segment().end(path.size()))
+                        .orElse(LogSpan.END);
     }
 }

@@ -1,18 +1,30 @@
 package io.tidemark.pipeline.inspect.find;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitFirst;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.log.LogSpan.Order;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
+import io.tidemark.pipeline.catalog.log.TransactionEnd;
+import io.tidemark.pipeline.inspect.find.WrittenTransaction.Outcome;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds everything that one transaction wrote. For a long transaction, the facts of most segments already say how much it wrote
@@ -34,6 +46,9 @@ final class TransactionSearch {
      */
     private static final int MOST_BEHIND = 8;
 
+    /** Limit for the number of transactions in memory. Above it, the smaller half is dropped. */
+    private static final int MOST_HELD = 20_000;
+
     private final ArchivedLog log;
     private final WalSegmentSize size;
     private final ArchivedPath path;
@@ -45,151 +60,166 @@ final class TransactionSearch {
     }
 
     /** Returns all transactions that had this number, the oldest first. There is nearly always only one. */
-    Flux<WrittenTransaction> of(long xid) {
-        return next(xid, Lsn.INVALID).expand(found -> next(xid, found.end().plus(BEFORE_REUSE)));
+    List<WrittenTransaction> of(long xid) {
+        return Stream.iterate(
+                        next(xid, Lsn.INVALID),
+                        Optional::isPresent,
+                        found -> next(xid, found.orElseThrow().last().lsn().plus(BEFORE_REUSE)))
+                .map(Optional::orElseThrow)
+                .toList();
+    }
+
+    /** What a transaction wrote, according to the facts of segments, which name the transactions that wrote most in each. */
+    private record Share(long xid, long bytes, Lsn from) {}
+
+    /** Returns the transactions that wrote the most WAL in a period. */
+    List<WrittenTransaction> biggest(TimeWindow window, int most) {
+        Lsn begin = window.begin(log, path);
+        Lsn end = window.end(log, path);
+        if (!begin.isBefore(end)) {
+            return List.of();
+        }
+        Map<Long, Share> shares = new HashMap<>();
+        Comparator<Share> biggestFirst = Comparator.comparingLong(Share::bytes).reversed();
+        awaitEach(
+                log.forwards(
+                        path.between(begin, end), facts -> !facts.transactions().isEmpty()),
+                found -> {
+                    found.facts()
+                            .transactions()
+                            .forEach(one -> shares.merge(
+                                    one.xid(),
+                                    new Share(
+                                            one.xid(),
+                                            one.bytes(),
+                                            found.segment().start(size)),
+                                    (known, more) -> new Share(known.xid, known.bytes + more.bytes, known.from)));
+                    if (shares.size() > MOST_HELD) {
+                        shares.values().stream()
+                                .sorted(biggestFirst)
+                                .skip(MOST_HELD / 2)
+                                .toList()
+                                .forEach(small -> shares.remove(small.xid));
+                    }
+                });
+        return shares.values().stream()
+                .sorted(biggestFirst)
+                .flatMap(share -> next(share.xid, share.from).stream())
+                // The first and the last segment may also contain transactions outside of the window.
+                .filter(found -> found.time() == null || window.contains(found.time()))
+                .limit(most)
+                .toList();
     }
 
     /** Returns the first transaction with this number from a position on. */
-    Mono<WrittenTransaction> next(long xid, Lsn from) {
-        return new Ending(xid, from).search().flatMap(end -> written(end, from));
+    private Optional<WrittenTransaction> next(long xid, Lsn from) {
+        TransactionEnd ending = ending(xid, from);
+        TransactionEnd.End end = ending.own();
+        if (end == null) {
+            return Optional.ofNullable(ending.lastWrote())
+                    .map(last -> written(xid, List.of(), Outcome.NOT_ENDED, null, from, last));
+        }
+        return Optional.of(written(
+                end.xid(),
+                end.subtransactions(),
+                end.how() == TransactionEnd.How.ROLLED_BACK ? Outcome.ABORTED : Outcome.COMMITTED,
+                end.time(),
+                from,
+                end.lsn()));
     }
 
-    /** Searches for the end of one transaction. */
-    private final class Ending {
-        private final long xid;
-        private final Lsn from;
-        private final TransactionEnd end;
-        /** The latest segment that names the transaction. It is read only if no later segment names the transaction. */
-        private @Nullable SegmentLog waiting;
-
-        private @Nullable SegmentLog last;
-
-        Ending(long xid, Lsn from) {
-            this.xid = xid;
-            this.from = from;
-            this.end = new TransactionEnd(xid);
-        }
-
-        Mono<TransactionEnd.Found> search() {
-            return log.search(path.between(from, new Lsn(-1), size), Order.OLDEST_FIRST, this::mayBeIn)
-                    .transform(inTurn(this::take, 1))
-                    .takeUntil(found -> end.isFound())
-                    .then(Mono.defer(this::readWaiting))
-                    .then(Mono.defer(this::behind))
-                    .then(Mono.fromSupplier(end::found));
-        }
-
-        private boolean mayBeIn(LogFacts facts) {
-            LogFacts.XidRange xids = facts.xids();
-            return xids != null && xids.contains(xid);
-        }
-
-        private Mono<SegmentLog> take(SegmentLog found) {
-            SegmentLog before = waiting;
-            boolean isListed = has(found, Set.of(xid));
-            boolean isSame = before == null || distance(before, found) < BEFORE_REUSE;
-            last = found;
-            if (isListed && isSame) {
-                waiting = found;
-                return Mono.just(found);
+    /** Reads the segments in which a transaction may have ended. */
+    private TransactionEnd ending(long xid, Lsn from) {
+        TransactionEnd end = new TransactionEnd(xid);
+        Predicate<WalSegmentName> endsIn = segment -> {
+            if (end.own() == null) {
+                awaitDone(log.records(segment, end));
             }
-            return readWaiting()
-                    .then(Mono.defer(() -> end.isFound() ? Mono.empty() : log.records(found.segment(), end)))
-                    .thenReturn(found);
-        }
-
-        private Mono<Void> readWaiting() {
-            SegmentLog before = waiting;
-            waiting = null;
-            return before == null || end.isFound()
-                    ? Mono.empty()
-                    : log.records(before.segment(), end).then();
-        }
-
-        private Mono<Void> behind() {
-            SegmentLog before = last;
-            return before == null || end.isFound()
-                    ? Mono.empty()
-                    : log.search(
-                                    path.between(before.segment().end(size), new Lsn(-1), size),
-                                    Order.OLDEST_FIRST,
+            return end.own() != null;
+        };
+        // The latest segment that names the transaction. It is read only if no later segment names the transaction.
+        AtomicReference<@Nullable WalSegmentName> waiting = new AtomicReference<>();
+        AtomicReference<@Nullable WalSegmentName> last = new AtomicReference<>();
+        awaitFirst(
+                log.forwards(
+                        path.between(from, LogSpan.END),
+                        facts -> facts.xids() != null && facts.xids().contains(xid)),
+                found -> {
+                    WalSegmentName before = waiting.getAndSet(null);
+                    last.set(found.segment());
+                    if (has(found, Set.of(xid))
+                            && (before == null
+                                    || found.segment().start(size).distanceFrom(before.start(size)) < BEFORE_REUSE)) {
+                        waiting.set(found.segment());
+                        return false;
+                    }
+                    return (before != null && endsIn.test(before)) || endsIn.test(found.segment());
+                });
+        boolean ended = Optional.ofNullable(waiting.get()).filter(endsIn).isPresent() || end.own() != null;
+        WalSegmentName searched = last.get();
+        if (!ended && searched != null) {
+            awaitFirst(
+                    log.forwards(
+                                    path.between(searched.end(size), LogSpan.END),
                                     facts -> facts.isCut(LogFacts.Part.ENDS))
-                            .take(MOST_BEHIND)
-                            .transform(inTurn(
-                                    found -> log.records(found.segment(), end).then(Mono.just(found)), 1))
-                            .takeUntil(found -> end.isFound())
-                            .then();
+                            .take(MOST_BEHIND),
+                    found -> endsIn.test(found.segment()));
         }
-    }
-
-    private long distance(SegmentLog a, SegmentLog b) {
-        return b.segment().start(size).distanceFrom(a.segment().start(size));
+        return end;
     }
 
     private static boolean has(SegmentLog found, Set<Long> xids) {
         return found.facts().transactions().stream().anyMatch(one -> xids.contains(one.xid()));
     }
 
-    private Mono<WrittenTransaction> written(TransactionEnd.Found end, Lsn from) {
-        Set<Long> xids = end.xids();
-        long least = xids.stream().mapToLong(xid -> xid).min().orElse(end.xid());
-        long greatest = xids.stream().mapToLong(xid -> xid).max().orElse(end.xid());
-        Sum sum = new Sum(xids, end.lsn());
-        return log.search(
-                        path.between(from, end.lsn().plus(1), size),
-                        Order.OLDEST_FIRST,
+    /** Adds up what a transaction and its subtransactions wrote until its last record. */
+    private WrittenTransaction written(
+            long xid, List<Long> subtransactions, Outcome outcome, @Nullable Instant time, Lsn from, Lsn end) {
+        TreeSet<Long> xids = new TreeSet<>(subtransactions);
+        xids.add(xid);
+        var sum = new Object() {
+            @Nullable
+            Lsn first;
+
+            long records;
+            long bytes;
+            int read;
+        };
+        awaitEach(
+                log.forwards(
+                        path.between(from, end.plus(1)),
                         facts -> facts.xids() != null
-                                && facts.xids().least() <= greatest
-                                && facts.xids().greatest() >= least)
-                .transform(inTurn(found -> sum.add(found).thenReturn(found), 1))
-                .then(Mono.fromSupplier(() -> new WrittenTransaction(
-                        end.xid(),
-                        end.outcome(),
-                        path.at(sum.first == null ? end.lsn() : sum.first),
-                        path.at(end.lsn()),
-                        end.time(),
-                        sum.records,
-                        sum.bytes,
-                        end.subtransactions().size(),
-                        null)));
-    }
-
-    /** Adds up what a transaction wrote until its end. */
-    private final class Sum {
-        private final Set<Long> xids;
-        private final Lsn end;
-        private @Nullable Lsn first;
-        private long records;
-        private long bytes;
-        private int read;
-
-        Sum(Set<Long> xids, Lsn end) {
-            this.xids = xids;
-            this.end = end;
-        }
-
-        Mono<Void> add(SegmentLog found) {
-            boolean isLast = !end.isBefore(found.segment().start(size))
-                    && end.isBefore(found.segment().end(size));
-            if (first != null && !isLast && has(found, xids)) {
-                List<LogFacts.Transaction> own = found.facts().transactions().stream()
-                        .filter(one -> xids.contains(one.xid()))
-                        .toList();
-                records += own.stream().mapToLong(LogFacts.Transaction::records).sum();
-                bytes += own.stream().mapToLong(LogFacts.Transaction::bytes).sum();
-                return Mono.empty();
-            }
-            if (!isLast && !has(found, xids) && ++read > MOST_COUNTED) {
-                return Mono.empty();
-            }
-            return log.records(found.segment(), record -> {
-                        if (xids.contains(record.xid()) && !record.start().lsn().isAfter(end)) {
-                            first = first == null ? record.start().lsn() : first;
-                            records++;
-                            bytes += record.totalLength();
-                        }
-                    })
-                    .then();
-        }
+                                && facts.xids().least() <= xids.last()
+                                && facts.xids().greatest() >= xids.first()),
+                found -> {
+                    boolean isLast = found.segment().start(size).equals(end.alignedDown(size.bytes()));
+                    if (sum.first != null && !isLast && has(found, xids)) {
+                        found.facts().transactions().stream()
+                                .filter(one -> xids.contains(one.xid()))
+                                .forEach(own -> {
+                                    sum.records += own.records();
+                                    sum.bytes += own.bytes();
+                                });
+                    } else if (isLast || has(found, xids) || ++sum.read <= MOST_COUNTED) {
+                        awaitDone(log.records(found.segment(), record -> {
+                            if (xids.contains(record.xid())
+                                    && !record.start().lsn().isAfter(end)) {
+                                sum.first = sum.first == null ? record.start().lsn() : sum.first;
+                                sum.records++;
+                                sum.bytes += record.totalLength();
+                            }
+                        }));
+                    }
+                });
+        return new WrittenTransaction(
+                xid,
+                outcome,
+                path.at(sum.first == null ? end : sum.first),
+                path.at(end),
+                time,
+                sum.records,
+                sum.bytes,
+                subtransactions.size(),
+                null);
     }
 }

@@ -38,7 +38,30 @@ public record WrittenTransaction(
         return new WrittenTransaction(xid, outcome, first, last, time, records, bytes, subtransactions, timeline);
     }
 
-    Lsn end() {
-        return last.lsn();
+    /** A transaction as JSON shows it among events. */
+    public record Shown(
+            String event,
+            @Nullable Instant time,
+            long timeline,
+            Lsn lsn,
+            long xid,
+            Outcome outcome,
+            Lsn first,
+            long records,
+            long bytes,
+            int subtransactions) {}
+
+    public Shown shown() {
+        return new Shown(
+                "transaction",
+                time,
+                last.timeline().number(),
+                last.lsn(),
+                xid,
+                outcome,
+                first.lsn(),
+                records,
+                bytes,
+                subtransactions);
     }
 }

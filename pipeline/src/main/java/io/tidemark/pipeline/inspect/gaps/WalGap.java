@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.inspect.gaps;
 
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +22,9 @@ public record WalGap(
         long segments,
         Why why,
         @Nullable Instant lastCommit,
-        @Nullable BackupLabel before,
-        @Nullable BackupLabel after,
-        @Nullable Lost lost) {
+        @SerializedName("backupBefore") @Nullable BackupLabel before,
+        @SerializedName("backupAfter") @Nullable BackupLabel after,
+        @Json.Hidden @Nullable Lost lost) {
 
     /** Why the segments are missing. */
     public enum Why {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.wal;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
@@ -22,6 +24,7 @@ import io.tidemark.sinks.ObjectMissing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -50,12 +53,13 @@ public final class LogSegment {
      * @param wanted the cluster's system identifier; null to look in all clusters
      * @return a segment whose reading fails with {@link KeysFailed} if pg_tde still encrypts it and its key is not available
      */
-    public static Mono<LogSegment> in(Repository repository, @Nullable SystemIdentifier wanted, WalSegmentName name) {
-        return Systems.of(repository.store())
+    public static Optional<LogSegment> in(
+            Repository repository, @Nullable SystemIdentifier wanted, WalSegmentName name) {
+        return awaitOptional(Systems.of(repository.store())
                 .filter(system -> wanted == null || system.equals(wanted))
                 .transform(inTurn(system -> ofSystem(repository, system, name), 1))
                 .takeLast(1)
-                .next();
+                .next());
     }
 
     private static Mono<LogSegment> ofSystem(Repository repository, SystemIdentifier system, WalSegmentName name) {
@@ -71,8 +75,8 @@ public final class LogSegment {
     }
 
     /** Returns a segment from a file that PostgreSQL or archive-get wrote. The file must still have the name of its segment. */
-    public static Mono<LogSegment> ofFile(Path file, Scheduler files) {
-        return Mono.fromCallable(() -> {
+    public static LogSegment ofFile(Path file, Scheduler files) {
+        return await(Mono.fromCallable(() -> {
                     WalSegmentName name = name(file);
                     WalSegmentSize size = size(file);
                     if (!name.fits(size)) {
@@ -87,7 +91,7 @@ public final class LogSegment {
                             file.toString(),
                             Files.isRegularFile(next) ? own.concatWith(new FileSource(next, files).bytes()) : own);
                 })
-                .subscribeOn(files);
+                .subscribeOn(files));
     }
 
     private static WalSegmentName name(Path file) {
@@ -117,9 +121,9 @@ public final class LogSegment {
      *
      * @return where the records ended too early, and why; empty if all could be read
      */
-    public Mono<WalEnd> read(Consumer<WalRecord> records) {
+    public Optional<WalEnd> read(Consumer<WalRecord> records) {
         TimelineHistory history = TimelineHistory.assumed(name.timeline());
-        return new SegmentRecords(name, size, history, WalReader.MAIN_DATA_BYTES).read(content, records);
+        return awaitOptional(new SegmentRecords(name, size, history, WalReader.MAIN_DATA_BYTES).read(content, records));
     }
 
     /** Returns where the segment was found, for messages. */

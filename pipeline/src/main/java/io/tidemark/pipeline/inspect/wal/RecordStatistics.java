@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.wal;
 
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.rmgr.RecordName;
 import java.util.Comparator;
@@ -9,15 +10,9 @@ import java.util.Map;
 
 /** Counts records and bytes for each kind of record. For use by one thread. */
 public final class RecordStatistics {
-    private final Map<Kind, Sum> sums = new HashMap<>();
+    private final Map<Kind, Line> sums = new HashMap<>();
 
     private record Kind(String manager, String type) {}
-
-    private static final class Sum {
-        private long records;
-        private long bytes;
-        private long imageBytes;
-    }
 
     /**
      * Totals for one kind of record.
@@ -26,25 +21,34 @@ public final class RecordStatistics {
      * @param type name of the record type
      * @param bytes size of all these records, with their page images
      */
-    public record Line(String manager, String type, long records, long bytes, long imageBytes) {}
+    public record Line(
+            @SerializedName("resourceManager") String manager,
+            String type,
+            long records,
+            long bytes,
+            long imageBytes) {}
 
     public void add(WalRecord record) {
-        Sum sum = sums.computeIfAbsent(
-                new Kind(record.resourceManager().toString(), RecordName.of(record)), kind -> new Sum());
-        sum.records++;
-        sum.bytes += record.totalLength();
-        sum.imageBytes += record.imageBytes();
+        Line one = new Line(
+                record.resourceManager().toString(),
+                RecordName.of(record),
+                1,
+                record.totalLength(),
+                record.imageBytes());
+        sums.merge(
+                new Kind(one.manager, one.type),
+                one,
+                (sum, more) -> new Line(
+                        sum.manager,
+                        sum.type,
+                        sum.records + 1,
+                        sum.bytes + more.bytes,
+                        sum.imageBytes + more.imageBytes));
     }
 
     /** Returns the totals, the kind with the most bytes first. */
     public List<Line> lines() {
-        return sums.entrySet().stream()
-                .map(entry -> new Line(
-                        entry.getKey().manager(),
-                        entry.getKey().type(),
-                        entry.getValue().records,
-                        entry.getValue().bytes,
-                        entry.getValue().imageBytes))
+        return sums.values().stream()
                 .sorted(Comparator.comparingLong(Line::bytes)
                         .reversed()
                         .thenComparing(Line::manager)

@@ -20,8 +20,6 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 
@@ -168,21 +165,11 @@ public final class ParallelTimelines {
                 .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
     }
 
+    /** If the records cannot be read, the last end of a transaction counts as a commit. */
     private static Mono<Instant> lastCommit(ArchivedLog log, SegmentLog found) {
-        LogFacts.Ends ends = found.facts().ends();
-        if (ends != null && ends.aborts() == 0 && !found.facts().isCut(LogFacts.Part.ENDS)) {
-            return Mono.just(ends.to());
-        }
-        AtomicReference<Instant> last = new AtomicReference<>(Instant.MIN);
-        return log.records(found.segment(), record -> {
-                    if (MainData.of(record) instanceof XactData.Commit commit) {
-                        last.accumulateAndGet(commit.completion().time(), (a, b) -> a.isAfter(b) ? a : b);
-                    }
-                })
-                .then(Mono.fromSupplier(last::get))
-                .onErrorReturn(
+        return found.lastCommit(log)
+                .onErrorResume(
                         why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
-                        ends == null ? Instant.MIN : ends.to())
-                .filter(time -> time.isAfter(Instant.MIN));
+                        why -> Mono.justOrEmpty(found.facts().ends()).map(LogFacts.Ends::to));
     }
 }

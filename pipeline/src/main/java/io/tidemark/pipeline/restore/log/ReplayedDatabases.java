@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.TransactionEnd;
 import io.tidemark.pipeline.catalog.names.CatalogFiles;
 import io.tidemark.pipeline.catalog.names.CatalogLog;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -96,7 +97,7 @@ public final class ReplayedDatabases {
 
     private Mono<Void> takeIfCommitted(LogFacts.Named named) {
         CatalogRow row = named.change().row();
-        TransactionEnds ends = new TransactionEnds(named.xid());
+        TransactionEnd ends = new TransactionEnd(named.xid());
         Consumer<WalRecord> reading = ends.andThen(this::takeTemplate);
         return log.search(
                         named.lsn(),
@@ -105,7 +106,7 @@ public final class ReplayedDatabases {
                         facts -> facts.xids() != null && facts.xids().least() <= named.xid())
                 .transform(inTurn(found -> log.records(found.segment(), reading).then(Mono.fromSupplier(ends::own)), 1))
                 .next()
-                .filter(end -> end.how() != TransactionEnds.How.ROLLED_BACK && isReplayed(end.lsn()))
+                .filter(end -> end.how() != TransactionEnd.How.ROLLED_BACK && isReplayed(end.lsn()))
                 .doOnNext(end -> names.put(row.oid(), row.name()))
                 .then();
     }

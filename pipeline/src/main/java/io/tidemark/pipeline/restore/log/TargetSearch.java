@@ -4,10 +4,11 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.TransactionEnd;
+import io.tidemark.pipeline.catalog.log.TransactionEnd.End;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.log.TransactionEnds.End;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -78,7 +79,7 @@ public final class TargetSearch {
 
     private Mono<End> end(long xid, Lsn from, Lsn until) {
         return Mono.defer(() -> {
-            TransactionEnds ends = new TransactionEnds(xid);
+            TransactionEnd ends = new TransactionEnd(xid);
             return log.search(from, until, LogSpan.Order.OLDEST_FIRST, facts -> mayHaveEnded(xid, facts))
                     .transform(
                             inTurn(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1))
@@ -99,7 +100,7 @@ public final class TargetSearch {
         if (from == null) {
             return Mono.empty();
         }
-        TransactionEnds ends = new TransactionEnds(xid);
+        TransactionEnd ends = new TransactionEnd(xid);
         return log.search(
                         from,
                         end,
@@ -233,7 +234,7 @@ public final class TargetSearch {
                                 && facts.xids().least() < xid)
                 .next()
                 .flatMap(found -> {
-                    TransactionEnds ends = new TransactionEnds(xid);
+                    TransactionEnd ends = new TransactionEnd(xid);
                     return log.records(found.segment(), ends).then(Mono.fromSupplier(ends::nearest));
                 });
     }

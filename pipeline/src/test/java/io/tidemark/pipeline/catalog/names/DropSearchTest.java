@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -7,7 +8,6 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -139,12 +139,8 @@ final class DropSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return archive.log()
-                .spans()
-                .flatMapMany(
-                        way -> new DropSearch(archive.log(), archive.objects(), archive.cpu()).newestFirst(way, wanted))
-                .collectList()
-                .blockOptional(Duration.ofSeconds(30))
-                .orElseThrow();
+        return new DropSearch(archive.log(), archive.cpu())
+                .newestFirst(await(archive.log().spans()), wanted)
+                .toList();
     }
 }

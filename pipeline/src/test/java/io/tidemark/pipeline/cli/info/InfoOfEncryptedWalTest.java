@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
@@ -11,7 +12,10 @@ import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.engine.operation.report.Answer;
+import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.inspect.keys.PlantedRepository;
+import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +98,7 @@ final class InfoOfEncryptedWalTest {
     @Test
     void repositoryWithAnImpossibleSegmentName_isComparedWithoutADistance() {
         planted.wal(2, DAY, "[]");
-        InfoCommand.Look before = look();
+        Answer<Contents> before = look();
         planted.wal(0x100, DAY, "[]");
 
         assertThat(new InfoText("prod", List.of(before, look())).lines())
@@ -106,18 +110,20 @@ final class InfoOfEncryptedWalTest {
     }
 
     private JsonObject system() {
-        InfoCommand.Look look = look();
-        return only(InfoJson.of(look, new InfoText("prod", List.of(look))).get("systems"));
+        return only(JsonParser.parseString(Json.of(InfoReport.of(look(), List.of())))
+                .getAsJsonObject()
+                .get("systems"));
     }
 
     private List<String> text() {
         return new InfoText("prod", List.of(look())).lines();
     }
 
-    private InfoCommand.Look look() {
+    private Answer<Contents> look() {
         RepositorySettings settings = new RepositorySettings(
                 "local", new RepositoryPlace.Directory(Path.of("/backup/tidemark")), Requirement.REQUIRED);
-        return new InfoCommand.Look(settings, "/backup/tidemark/prod", planted.info(), Map.of(), planted.brief(), null);
+        return new Answer<>(
+                settings, "/backup/tidemark/prod", new Contents(planted.info(), Map.of(), planted.brief()), null);
     }
 
     private static JsonObject only(JsonElement array) {

@@ -10,8 +10,10 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.find.LogEvent;
+import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.TimeWindow;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
@@ -49,7 +51,10 @@ final class WalFindTextTest {
         LogSearch.Reach reach =
                 new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON.plusSeconds(90), new TreeMap<>());
         return new WalFindText(
-                new WalFindText.Answer("paris", reach, LogQuery.Found.of(List.of(events))), query, OPTIONS, BERLIN);
+                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.of(List.of(events))),
+                query,
+                OPTIONS,
+                BERLIN);
     }
 
     private static String printed(WalFindText text) {
@@ -168,7 +173,7 @@ final class WalFindTextTest {
                 null);
         LogSearch.Reach reach = new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON, new TreeMap<>());
         return new WalFindText(
-                new WalFindText.Answer("paris", reach, LogQuery.Found.ofTransactions(List.of(one))),
+                new WalQueryOperation.Searched("paris", reach, LogQuery.Found.ofTransactions(List.of(one))),
                 new LogQuery.OfTransaction(745),
                 OPTIONS,
                 BERLIN);

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -43,7 +44,10 @@ final class WalGapsTextTest {
                         "  1 segment is stored, but still encrypted by pg_tde: `tidemark wal convert` decrypts them",
                         "  no restore can reach the newest moment until you take a new backup: tidemark backup",
                         "  if another repository has the missing segments: tidemark copy --to paris");
-        assertThat(text(report).json().get("newestCanBeRestored").getAsBoolean())
+        assertThat(JsonParser.parseString(text(report).json())
+                        .getAsJsonObject()
+                        .get("newestCanBeRestored")
+                        .getAsBoolean())
                 .isFalse();
     }
 

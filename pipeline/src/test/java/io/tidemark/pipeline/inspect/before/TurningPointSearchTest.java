@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.before;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -73,9 +73,8 @@ final class TurningPointSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return TurningPointSearch.of("paris", archive.objects(), archive.log(), null, archive.cpu())
-                .flatMap(search -> search.find(UndoneStatement.parse(statement)))
-                .blockOptional(Duration.ofSeconds(30))
+        return TurningPointSearch.of("paris", archive.log(), await(archive.log().spans()), null, archive.cpu())
+                .map(search -> search.find(UndoneStatement.parse(statement)))
                 .orElseThrow();
     }
 }

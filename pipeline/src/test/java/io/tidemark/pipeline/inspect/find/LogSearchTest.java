@@ -55,7 +55,7 @@ final class LogSearchTest {
     }
 
     private LogSearch search() {
-        return done(LogSearch.of(archive.objects(), archive.log()));
+        return LogSearch.of(archive.log());
     }
 
     private static <T> T done(Mono<T> asked) {
@@ -74,20 +74,19 @@ final class LogSearchTest {
         LogSearch search = search();
 
         Instant third = NOON.plus(Duration.ofMinutes(3));
-        assertThat(xids(done(search.commits(third, 2))))
+        assertThat(xids(search.commits(third, 2)))
                 .as("what was committed at that time is before it")
                 .containsExactly(102L, 103L, 104L, 105L);
-        assertThat(xids(done(search.commits(third.minusSeconds(1), 3))))
-                .containsExactly(100L, 101L, 102L, 103L, 104L, 105L);
-        assertThat(xids(done(search.commits(NOON.minusSeconds(1), 1)))).containsExactly(100L);
-        assertThat(xids(done(search.commits(Instant.MAX, 3)))).containsExactly(105L, 106L, 107L);
-        assertThat(done(search.isWhole(
+        assertThat(xids(search.commits(third.minusSeconds(1), 3))).containsExactly(100L, 101L, 102L, 103L, 104L, 105L);
+        assertThat(xids(search.commits(NOON.minusSeconds(1), 1))).containsExactly(100L);
+        assertThat(xids(search.commits(Instant.MAX, 3))).containsExactly(105L, 106L, 107L);
+        assertThat(search.isWhole(
                         new WalLocation(TimelineId.FIRST, wal.start()),
-                        new WalLocation(TimelineId.FIRST, wal.position()))))
+                        new WalLocation(TimelineId.FIRST, wal.position())))
                 .isTrue();
-        assertThat(done(search.sinceLast(2))).isEqualTo(NOON.plus(Duration.ofMinutes(4)));
-        assertThat(done(search.sinceLast(4))).isEqualTo(Instant.MIN);
-        assertThat(done(search.reach()))
+        assertThat(search.sinceLast(2)).isEqualTo(NOON.plus(Duration.ofMinutes(4)));
+        assertThat(search.sinceLast(4)).isEqualTo(Instant.MIN);
+        assertThat(search.reach())
                 .isEqualTo(new LogSearch.Reach(
                         MadeArchive.SYSTEM, NOON, NOON.plus(Duration.ofMinutes(7)), new TreeMap<>()));
     }
@@ -104,13 +103,13 @@ final class LogSearchTest {
         archive.put(wal, TimelineId.FIRST);
         LogSearch search = search();
 
-        assertThat(done(search.restorePoints(null, TimeWindow.ALL, 2)))
+        assertThat(search.restorePoints(null, TimeWindow.ALL, 2))
                 .extracting(LogEvent::names)
                 .containsExactly(List.of("it's \"b\"\u001b[2J"), List.of("a"));
-        assertThat(done(search.restorePoints("a", TimeWindow.ALL, 9)))
+        assertThat(search.restorePoints("a", TimeWindow.ALL, 9))
                 .extracting(LogEvent::time)
                 .containsExactly(NOON, NOON.plusSeconds(3));
-        assertThat(done(search.restorePoints("a", new TimeWindow(NOON.plusSeconds(1), Instant.MAX), 9)))
+        assertThat(search.restorePoints("a", new TimeWindow(NOON.plusSeconds(1), Instant.MAX), 9))
                 .containsExactly(new LogEvent(
                         LogEvent.Kind.RESTORE_POINT,
                         new WalLocation(TimelineId.FIRST, last),
@@ -118,7 +117,7 @@ final class LogSearchTest {
                         NOON.plusSeconds(3),
                         List.of("a"),
                         null));
-        assertThat(done(search.restorePoints("A", TimeWindow.ALL, 9))).isEmpty();
+        assertThat(search.restorePoints("A", TimeWindow.ALL, 9)).isEmpty();
         assertThat(search.hasPassedOver()).isFalse();
     }
 
@@ -139,7 +138,7 @@ final class LogSearchTest {
         archive.put(promoted, SECOND);
         history("1\t" + fork + "\tno recovery target specified\n");
 
-        List<LogEvent> found = done(search().commits(Instant.MAX, 9));
+        List<LogEvent> found = search().commits(Instant.MAX, 9);
 
         assertThat(xids(found)).containsExactly(10L, 11L, 12L, 13L);
         assertThat(found)
@@ -157,10 +156,10 @@ final class LogSearchTest {
                 .delete(ObjectNames.segment(MadeArchive.SYSTEM, WalSegmentName.parse("000000010000000000000002")))
                 .thenReturn(true));
 
-        List<LogEvent> found = done(search().commits(NOON.plusSeconds(90), 5));
+        List<LogEvent> found = search().commits(NOON.plusSeconds(90), 5);
 
         assertThat(xids(found)).containsExactly(100L, 102L);
-        assertThat(done(search().isWhole(found.get(0).at(), found.get(1).at())))
+        assertThat(search().isWhole(found.get(0).at(), found.get(1).at()))
                 .as("another commit may have been there")
                 .isFalse();
     }
@@ -181,7 +180,7 @@ final class LogSearchTest {
         archive.put(wal, TimelineId.FIRST);
         LogSearch search = search();
 
-        assertThat(done(search.transactions(745))).singleElement().satisfies(found -> {
+        assertThat(search.transactions(745)).singleElement().satisfies(found -> {
             assertThat(found.outcome()).isEqualTo(WrittenTransaction.Outcome.COMMITTED);
             assertThat(found.first().lsn()).isEqualTo(first);
             assertThat(found.last().lsn()).isEqualTo(end);
@@ -189,19 +188,19 @@ final class LogSearchTest {
             assertThat(found.records()).isEqualTo(4);
             assertThat(found.bytes()).isBetween(6000L, 6200L);
         });
-        assertThat(done(search.transactions(747)))
+        assertThat(search.transactions(747))
                 .extracting(WrittenTransaction::outcome)
                 .containsExactly(WrittenTransaction.Outcome.ABORTED);
-        assertThat(done(search.transactions(748)))
+        assertThat(search.transactions(748))
                 .extracting(WrittenTransaction::outcome, WrittenTransaction::time)
                 .containsExactly(tuple(WrittenTransaction.Outcome.NOT_ENDED, null));
-        assertThat(done(search.transactions(7000))).isEmpty();
-        assertThat(done(search.biggest(TimeWindow.ALL, 2)))
+        assertThat(search.transactions(7000)).isEmpty();
+        assertThat(search.biggest(TimeWindow.ALL, 2))
                 .extracting(WrittenTransaction::xid)
                 .as("in the order of their ends")
                 .contains(745L)
                 .hasSize(2);
-        assertThat(done(search.biggest(new TimeWindow(NOON.plusSeconds(3), Instant.MAX), 5)))
+        assertThat(search.biggest(new TimeWindow(NOON.plusSeconds(3), Instant.MAX), 5))
                 .extracting(WrittenTransaction::xid)
                 .as("those that had ended before are left out")
                 .containsExactly(747L, 748L);
@@ -220,18 +219,17 @@ final class LogSearchTest {
         archive.put(wal, TimelineId.FIRST);
         LogSearch search = search();
 
-        assertThat(done(search.losses(WantedName.ANY, TimeWindow.ALL, 9, archive.cpu())))
+        assertThat(search.losses(WantedName.ANY, TimeWindow.ALL, 9, archive.cpu()))
                 .containsExactly(
                         loss(first, 710, NOON, "crm.shop.\"odd \"\"Name\"\"\""),
                         loss(second, 711, NOON.plusSeconds(1), "crm.shop.orders"));
-        assertThat(done(search.losses(WantedName.ofRelation("shop.orders", null), TimeWindow.ALL, 9, archive.cpu())))
+        assertThat(search.losses(WantedName.ofRelation("shop.orders", null), TimeWindow.ALL, 9, archive.cpu()))
                 .extracting(LogEvent::xid)
                 .containsExactly(711L);
-        assertThat(done(search.losses(WantedName.ANY, new TimeWindow(Instant.MIN, NOON), 9, archive.cpu())))
+        assertThat(search.losses(WantedName.ANY, new TimeWindow(Instant.MIN, NOON), 9, archive.cpu()))
                 .extracting(LogEvent::xid)
                 .containsExactly(710L);
-        assertThat(done(search.losses(
-                        WantedName.ANY, new TimeWindow(NOON.plusSeconds(1), Instant.MAX), 9, archive.cpu())))
+        assertThat(search.losses(WantedName.ANY, new TimeWindow(NOON.plusSeconds(1), Instant.MAX), 9, archive.cpu()))
                 .extracting(LogEvent::names)
                 .containsExactly(List.of("crm.shop.orders"));
     }
@@ -248,10 +246,10 @@ final class LogSearchTest {
         archive.put(wal, TimelineId.FIRST);
         LogSearch quick = search().ofInspected();
 
-        assertThat(done(quick.restorePoints(null, TimeWindow.ALL, 9))).isEmpty();
+        assertThat(quick.restorePoints(null, TimeWindow.ALL, 9)).isEmpty();
         assertThat(quick.hasPassedOver()).isTrue();
-        assertThat(done(search().restorePoints(null, TimeWindow.ALL, 9))).hasSize(1);
-        assertThat(done(search().ofInspected().restorePoints(null, TimeWindow.ALL, 9)))
+        assertThat(search().restorePoints(null, TimeWindow.ALL, 9)).hasSize(1);
+        assertThat(search().ofInspected().restorePoints(null, TimeWindow.ALL, 9))
                 .as("what was read once is known")
                 .hasSize(1);
     }
@@ -267,13 +265,13 @@ final class LogSearchTest {
         put(closed, Facts.WAL, new byte[] {1, 2, 3});
         LogSearch nothing = search();
 
-        assertThat(done(nothing.commits(Instant.MAX, 5))).isEmpty();
-        assertThat(done(nothing.losses(WantedName.ANY, TimeWindow.ALL, 5, archive.cpu())))
+        assertThat(nothing.commits(Instant.MAX, 5)).isEmpty();
+        assertThat(nothing.losses(WantedName.ANY, TimeWindow.ALL, 5, archive.cpu()))
                 .isEmpty();
-        assertThat(done(nothing.transactions(745))).isEmpty();
-        assertThat(done(nothing.biggest(TimeWindow.ALL, 5))).isEmpty();
-        assertThat(done(nothing.sinceLast(5))).isEqualTo(Instant.MIN);
-        assertThat(done(nothing.reach()).from()).isNull();
+        assertThat(nothing.transactions(745)).isEmpty();
+        assertThat(nothing.biggest(TimeWindow.ALL, 5)).isEmpty();
+        assertThat(nothing.sinceLast(5)).isEqualTo(Instant.MIN);
+        assertThat(nothing.reach().from()).isNull();
 
         MadeWal wal = MadeWal.ofDefaults();
         commits(wal, 1, 1);
@@ -281,10 +279,10 @@ final class LogSearchTest {
         MadeWal later = MadeWal.from(new Lsn(3 << 20));
         later.commit(700, NOON.plusSeconds(60));
         archive.put(later, TimelineId.FIRST);
-        List<LogEvent> found = done(search().commits(NOON.plusSeconds(30), 5));
+        List<LogEvent> found = search().commits(NOON.plusSeconds(30), 5);
 
         assertThat(xids(found)).containsExactly(100L, 700L);
-        assertThat(done(search().isWhole(found.get(0).at(), found.get(1).at()))).isFalse();
+        assertThat(search().isWhole(found.get(0).at(), found.get(1).at())).isFalse();
     }
 
     private void history(String text) {

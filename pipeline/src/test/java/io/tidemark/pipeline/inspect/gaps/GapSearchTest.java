@@ -15,7 +15,6 @@ import io.tidemark.pipeline.wal.MadeWal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -34,9 +33,7 @@ final class GapSearchTest {
                 .open("a", Requirement.REQUIRED, fixture.store)
                 .blockOptional()
                 .orElseThrow()) {
-            return GapSearch.of(repository, null)
-                    .blockOptional(Duration.ofSeconds(30))
-                    .orElseThrow();
+            return GapSearch.of(repository, null).orElseThrow();
         }
     }
 

@@ -47,9 +47,7 @@ final class LogSegmentTest {
 
     private static int read(LogSegment segment, List<WalEnd> ends) {
         List<String> records = new ArrayList<>();
-        segment.read(record -> records.add(record.start().toString()))
-                .blockOptional()
-                .ifPresent(ends::add);
+        segment.read(record -> records.add(record.start().toString())).ifPresent(ends::add);
         return records.size();
     }
 
@@ -60,8 +58,7 @@ final class LogSegmentTest {
         }
         List<WalEnd> ends = new ArrayList<>();
 
-        LogSegment found =
-                LogSegment.in(repository, null, FIRST).blockOptional().orElseThrow();
+        LogSegment found = LogSegment.in(repository, null, FIRST).orElseThrow();
 
         assertThat(read(found, ends))
                 .isEqualTo(WalFixtures.basicDump(FIRST.toString()).size());
@@ -74,10 +71,10 @@ final class LogSegmentTest {
         put(ObjectNames.segment(OLDER, FIRST), content);
         put(ObjectNames.segment(SYSTEM, FIRST), content);
 
-        assertThat(LogSegment.in(repository, null, FIRST).blockOptional())
+        assertThat(LogSegment.in(repository, null, FIRST))
                 .hasValueSatisfying(
                         found -> assertThat(found).hasToString(FIRST + " of system " + SYSTEM + " in " + repository));
-        assertThat(LogSegment.in(repository, OLDER, FIRST).blockOptional())
+        assertThat(LogSegment.in(repository, OLDER, FIRST))
                 .hasValueSatisfying(found -> assertThat(found.toString()).contains(OLDER.toString()));
     }
 
@@ -85,8 +82,7 @@ final class LogSegmentTest {
     void encryptedSegmentWithoutItsKey_isFound_andItsReadingFailsWithAHint() {
         put(ObjectNames.asFound(SYSTEM, FIRST, new Node("db1"), "0123456789abcdef"), new byte[1 << 20]);
 
-        LogSegment found =
-                LogSegment.in(repository, null, FIRST).blockOptional().orElseThrow();
+        LogSegment found = LogSegment.in(repository, null, FIRST).orElseThrow();
 
         assertThatThrownBy(() -> read(found, new ArrayList<>()))
                 .isInstanceOfSatisfying(
@@ -96,6 +92,6 @@ final class LogSegmentTest {
 
     @Test
     void missingSegment_isEmpty() {
-        assertThat(LogSegment.in(repository, null, FIRST).blockOptional()).isEmpty();
+        assertThat(LogSegment.in(repository, null, FIRST)).isEmpty();
     }
 }

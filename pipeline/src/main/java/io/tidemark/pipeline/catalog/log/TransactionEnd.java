@@ -1,22 +1,25 @@
-package io.tidemark.pipeline.restore.log;
+package io.tidemark.pipeline.catalog.log;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.time.Instant;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads records in their order, and finds out how one transaction ended. Not thread-safe. */
-final class TransactionEnds implements Consumer<WalRecord> {
+public final class TransactionEnd implements Consumer<WalRecord> {
     private final long xid;
     private @Nullable End own;
     private @Nullable End nearest;
     private @Nullable Lsn wrote;
+    private @Nullable Lsn lastWrote;
 
     /** How a transaction ended. */
-    enum How {
+    public enum How {
         COMMITTED,
         ROLLED_BACK,
         /** It was a subtransaction, after a savepoint, and was committed with the whole transaction. */
@@ -29,28 +32,30 @@ final class TransactionEnds implements Consumer<WalRecord> {
      * @param xid the transaction whose end is recorded
      * @param lsn where the record begins
      */
-    record End(How how, long xid, Lsn lsn, Instant time) {}
+    public record End(How how, long xid, Lsn lsn, Instant time, List<Long> subtransactions) {}
 
-    TransactionEnds(long xid) {
+    public TransactionEnd(long xid) {
         this.xid = xid;
     }
 
     /** Null if it has not ended in these records. */
-    @Nullable
-    End own() {
+    public @Nullable End own() {
         return own;
     }
 
     /** The commit of the transaction with the next lower number. Null if there is none. */
-    @Nullable
-    End nearest() {
+    public @Nullable End nearest() {
         return nearest;
     }
 
     /** Where the transaction's first record begins. Null if these records have none of it. */
-    @Nullable
-    Lsn wrote() {
+    public @Nullable Lsn wrote() {
         return wrote;
+    }
+
+    /** The same for its last record so far. */
+    public @Nullable Lsn lastWrote() {
+        return lastWrote;
     }
 
     @Override
@@ -58,8 +63,12 @@ final class TransactionEnds implements Consumer<WalRecord> {
         if (own != null) {
             return;
         }
-        if (wrote == null && record.xid() == xid) {
-            wrote = record.start().lsn();
+        if (record.xid() == xid) {
+            lastWrote = record.start().lsn();
+            wrote = wrote == null ? lastWrote : wrote;
+        }
+        if (!record.resourceManager().equals(RmgrId.XACT)) {
+            return;
         }
         MainData data = MainData.of(record);
         if (data instanceof XactData.Commit commit) {
@@ -73,11 +82,12 @@ final class TransactionEnds implements Consumer<WalRecord> {
         long ended = end.xidIn(record);
         Lsn lsn = record.start().lsn();
         if (ended == xid) {
-            own = new End(how, ended, lsn, end.time());
+            own = new End(how, ended, lsn, end.time(), end.subtransactions());
         } else if (end.subtransactions().contains(xid)) {
-            own = new End(how == How.COMMITTED ? How.SUBTRANSACTION : how, ended, lsn, end.time());
+            own = new End(
+                    how == How.COMMITTED ? How.SUBTRANSACTION : how, ended, lsn, end.time(), end.subtransactions());
         } else if (how == How.COMMITTED && ended < xid && (nearest == null || ended > nearest.xid())) {
-            nearest = new End(how, ended, lsn, end.time());
+            nearest = new End(how, ended, lsn, end.time(), end.subtransactions());
         }
     }
 }

@@ -1,10 +1,9 @@
-package io.tidemark.pipeline.cli.wal;
+package io.tidemark.pipeline.inspect.find;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
-import io.tidemark.pipeline.inspect.find.LogEvent;
-import io.tidemark.pipeline.inspect.find.LogSearch;
-import io.tidemark.pipeline.inspect.find.TimeWindow;
-import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,9 +15,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** One question that {@code wal find} can ask. */
-sealed interface LogQuery {
-    /** Searches, and emits one result, ordered by time. */
-    Mono<Found> ask(LogSearch search, Scheduler cpu);
+public sealed interface LogQuery {
+    /** Searches, and returns the result ordered by time. */
+    Found ask(LogSearch search, Scheduler cpu);
 
     /** Returns what was searched for, as text that follows "found no". */
     String sought();
@@ -49,15 +48,15 @@ sealed interface LogQuery {
             notes = List.copyOf(notes);
         }
 
-        static Found of(List<LogEvent> events) {
+        public static Found of(List<LogEvent> events) {
             return new Found(events, List.of(), List.of());
         }
 
-        static Found ofTransactions(List<WrittenTransaction> transactions) {
+        public static Found ofTransactions(List<WrittenTransaction> transactions) {
             return new Found(List.of(), transactions, List.of());
         }
 
-        boolean isNothing() {
+        public boolean isNothing() {
             return events.isEmpty() && transactions.isEmpty();
         }
     }
@@ -68,20 +67,16 @@ sealed interface LogQuery {
                         + " `tidemark wal gaps` lists it.";
 
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.commits(time, count)
-                    .flatMap(commits -> isWhole(search, commits)
-                            .map(isWhole -> new Found(commits, List.of(), isWhole ? List.of() : List.of(BROKEN))));
-        }
-
-        private Mono<Boolean> isWhole(LogSearch search, List<LogEvent> commits) {
+        public Found ask(LogSearch search, Scheduler cpu) {
+            List<LogEvent> commits = search.commits(time, count);
             int before = (int) commits.stream()
                     .filter(commit -> !commit.time().isAfter(time))
                     .count();
-            return before == 0 || before == commits.size()
-                    ? Mono.just(true)
-                    : search.isWhole(
+            boolean isWhole = before == 0
+                    || before == commits.size()
+                    || search.isWhole(
                             commits.get(before - 1).at(), commits.get(before).at());
+            return new Found(commits, List.of(), isWhole ? List.of() : List.of(BROKEN));
         }
 
         @Override
@@ -93,14 +88,13 @@ sealed interface LogQuery {
     /** @param name empty for all names */
     record RestorePoints(String name, TimeWindow window, int count) implements LogQuery {
         /** Returns whether the result contains every restore point of that name in the archive. */
-        boolean isAnsweredWhole(Found found) {
+        public boolean isAnsweredWhole(Found found) {
             return window.equals(TimeWindow.ALL) && found.events().size() < count;
         }
 
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.restorePoints(name.isEmpty() ? null : name, window, count)
-                    .map(Found::of);
+        public Found ask(LogSearch search, Scheduler cpu) {
+            return Found.of(search.restorePoints(name.isEmpty() ? null : name, window, count));
         }
 
         @Override
@@ -114,8 +108,8 @@ sealed interface LogQuery {
     /** Searches for what was dropped or truncated. */
     record Losses(WantedName wanted, TimeWindow window, int count) implements LogQuery {
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.losses(wanted, window, count, cpu).map(Found::of);
+        public Found ask(LogSearch search, Scheduler cpu) {
+            return Found.of(search.losses(wanted, window, count, cpu));
         }
 
         @Override
@@ -133,8 +127,8 @@ sealed interface LogQuery {
 
     record OfTransaction(long xid) implements LogQuery {
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.transactions(xid).map(found -> Found.ofTransactions(found));
+        public Found ask(LogSearch search, Scheduler cpu) {
+            return Found.ofTransactions(search.transactions(xid));
         }
 
         @Override
@@ -148,12 +142,13 @@ sealed interface LogQuery {
         private static final Duration DAY = Duration.ofDays(1);
 
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.lastCommit()
-                    .map(last -> window.from().equals(Instant.MIN) ? lastDay(last) : window)
-                    .defaultIfEmpty(window)
-                    .flatMap(span -> search.biggest(span, count))
-                    .map(found -> Found.ofTransactions(found));
+        public Found ask(LogSearch search, Scheduler cpu) {
+            return Found.ofTransactions(search.biggest(
+                    search.lastCommit()
+                            .filter(last -> window.from().equals(Instant.MIN))
+                            .map(this::lastDay)
+                            .orElse(window),
+                    count));
         }
 
         private TimeWindow lastDay(Instant lastCommit) {
@@ -175,33 +170,18 @@ sealed interface LogQuery {
         private static final int SEGMENTS_FOR_LOSSES = 10_000;
 
         @Override
-        public Mono<Found> ask(LogSearch search, Scheduler cpu) {
-            return search.sinceLast(SEGMENTS_FOR_LOSSES)
-                    .flatMap(since -> since.isAfter(window.from()) && !since.isAfter(window.to())
-                            ? ask(search, cpu, new TimeWindow(since, window.to()))
-                            : ask(search, cpu, window));
-        }
+        public Found ask(LogSearch search, Scheduler cpu) {
+            Instant since = search.sinceLast(SEGMENTS_FOR_LOSSES);
+            TimeWindow forLosses = window.contains(since) ? new TimeWindow(since, window.to()) : window;
+            // WAL that has not been inspected yet is skipped, because reading it can take hours.
 
-        /** Skips WAL that has not been inspected yet, because reading it can take hours. */
-        private Mono<Found> ask(LogSearch search, Scheduler cpu, TimeWindow forLosses) {
             LogSearch inspected = search.ofInspected();
-            return Mono.zip(
-                            search.commits(window.to(), count)
-                                    .map(all -> all.stream()
-                                            .filter(commit -> window.contains(commit.time()))
-                                            .toList()),
-                            inspected.restorePoints(null, window, count),
-                            inspected.losses(WantedName.ANY, forLosses, count, cpu))
-                    .map(all -> new Found(
-                            Stream.of(all.getT1(), all.getT2(), all.getT3())
-                                    .flatMap(List::stream)
-                                    .sorted(LogEvent.BY_TIME)
-                                    .toList(),
-                            List.of(),
-                            notes(inspected, forLosses)));
-        }
-
-        private List<String> notes(LogSearch inspected, TimeWindow forLosses) {
+            var all = await(Mono.zip(
+                    sequential(() -> search.commits(window.to(), count).stream()
+                            .filter(commit -> window.contains(commit.time()))
+                            .toList()),
+                    sequential(() -> inspected.restorePoints(null, window, count)),
+                    sequential(() -> inspected.losses(WantedName.ANY, forLosses, count, cpu))));
             List<String> notes = new ArrayList<>();
             if (!forLosses.equals(window)) {
                 notes.add("Only drops from " + TargetTime.in(forLosses.from(), ZoneId.systemDefault())
@@ -211,7 +191,13 @@ sealed interface LogQuery {
                 notes.add(
                         "Some WAL was archived without being inspected, and was not searched. The options --dropped and --restore-point read it, which takes long the first time.");
             }
-            return notes;
+            return new Found(
+                    Stream.of(all.getT1(), all.getT2(), all.getT3())
+                            .flatMap(List::stream)
+                            .sorted(LogEvent.BY_TIME)
+                            .toList(),
+                    List.of(),
+                    notes);
         }
 
         @Override

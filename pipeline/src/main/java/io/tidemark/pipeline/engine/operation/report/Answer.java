@@ -1,0 +1,47 @@
+package io.tidemark.pipeline.engine.operation.report;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * What one repository has answered. A failure is kept, so that the other repositories can still be shown.
+ *
+ * @param result null after a failure, and if the repository has nothing to say
+ */
+public record Answer<T>(
+        RepositorySettings repository,
+        String location,
+        @Nullable T result,
+        @Nullable RuntimeException failure) {
+
+    /** Opens the repository, asks, and closes it. A wrong configuration is thrown. */
+    static <T> Answer<T> of(
+            CommandContext context,
+            ClusterSettings cluster,
+            RepositorySettings settings,
+            Function<Repository, Optional<T>> question) {
+        String location = settings.place().of(cluster.name());
+        Mono<Repository> opening = context.open(cluster, settings);
+        try (Repository repository = await(opening)) {
+            return new Answer<>(settings, location, question.apply(repository).orElse(null), null);
+        } catch (RuntimeException failure) {
+            return new Answer<>(settings, location, null, failure);
+        }
+    }
+
+    /** Returns the result, or throws the failure. */
+    Optional<T> orThrow() {
+        if (failure != null) {
+            throw failure;
+        }
+        return Optional.ofNullable(result);
+    }
+}

@@ -1,0 +1,91 @@
+package io.tidemark.pipeline.engine.operation.report;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.inspect.find.LogQuery;
+import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.wal.LogSegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers questions about the archived WAL.
+ *
+ * @param system null for the newest cluster that has WAL
+ */
+public record WalQueryOperation(
+        CommandContext context,
+        ClusterSettings cluster,
+        List<RepositorySettings> repositories,
+        @Nullable SystemIdentifier system) {
+
+    /** What a search has found in one repository. */
+    public record Searched(String repository, LogSearch.Reach reach, LogQuery.Found found) {}
+
+    /**
+     * Asks the repositories until one has found something. If none has, returns the result of the first one that has WAL.
+     *
+     * @param skipped is told why other repositories could not be asked, unless none could
+     */
+    public Searched find(LogQuery query, Consumer<Throwable> skipped) {
+        List<RuntimeException> failures = new ArrayList<>();
+        Searched best = null;
+        for (RepositorySettings settings : repositories) {
+            Answer<Searched> answer = Answer.of(
+                    context,
+                    cluster,
+                    settings,
+                    opened -> LogSearch.of(opened, system).map(search -> {
+                        LogQuery.Found found = query.ask(search, context.cpu());
+                        return new Searched(settings.name(), search.reach(), found);
+                    }));
+            Optional.ofNullable(answer.failure()).ifPresent(failures::add);
+            Searched searched = answer.result();
+            if (searched != null && !searched.found().isNothing()) {
+                best = searched;
+                break;
+            }
+            best = best == null ? searched : best;
+        }
+        if (best == null) {
+            throw failures.isEmpty()
+                    ? new StoreFailed(
+                            "no repository has WAL of this cluster, so nothing can be found in it",
+                            "`tidemark check` shows whether PostgreSQL archives")
+                    : failures.get(0);
+        }
+        failures.forEach(skipped);
+        return best;
+    }
+
+    /** Returns the missing WAL of each repository. A repository is asked when the stream comes to it. */
+    public Stream<Answer<GapSearch.Report>> gaps() {
+        return repositories.stream()
+                .map(settings -> Answer.of(context, cluster, settings, opened -> GapSearch.of(opened, system)));
+    }
+
+    /** Reads a segment from the first repository that has it. Fails if none has. */
+    public <T> T read(WalSegmentName segment, Function<LogSegment, T> reading) {
+        return repositories.stream()
+                .flatMap(settings -> Answer.of(
+                        context,
+                        cluster,
+                        settings,
+                        opened -> LogSegment.in(opened, system, segment).map(reading))
+                        .orThrow()
+                        .stream())
+                .findFirst()
+                .orElseThrow(() -> new StoreFailed(
+                        "no repository has the segment " + segment, "`tidemark info` lists the archived WAL"));
+    }
+}
