@@ -52,11 +52,12 @@ final class StoredBackups {
     /** Ignores names that belong to no backup. */
     void add(CatalogName name, long sizeBytes) {
         if (name instanceof CatalogName.Intent intent) {
-            listed.merge(intent.label(), new BackupObjects(false, sizeBytes, 0), BackupObjects::and);
+            listed.merge(intent.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 0), BackupObjects::and);
         } else if (name instanceof CatalogName.Pack pack) {
-            listed.merge(pack.label(), new BackupObjects(false, sizeBytes, 1), BackupObjects::and);
+            listed.merge(pack.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 1), BackupObjects::and);
         } else if (name instanceof CatalogName.Manifest manifest) {
-            listed.merge(manifest.label(), new BackupObjects(true, sizeBytes, 0), BackupObjects::and);
+            listed.merge(
+                    manifest.label(), new BackupObjects(/* hasManifest= */ true, sizeBytes, 0), BackupObjects::and);
         }
     }
 
