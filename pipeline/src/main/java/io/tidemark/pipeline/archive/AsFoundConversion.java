@@ -127,8 +127,7 @@ public final class AsFoundConversion implements AutoCloseable {
                                                 .verified(normal)
                                                 .map(facts -> facts.sha256().equals(sha256))
                                                 .onErrorResume(ObjectMissing.class, missing -> Mono.just(false))
-                                                .onErrorResume(
-                                                        RepositorySearch::isNoSoundObject, damage -> Mono.just(false)),
+                                                .onErrorResume(FoundFile::isNoSoundObject, damage -> Mono.just(false)),
                                         1)
                                 .next()));
     }

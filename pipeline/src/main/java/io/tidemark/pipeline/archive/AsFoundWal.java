@@ -173,8 +173,7 @@ final class AsFoundWal implements AutoCloseable {
 
         <T> Mono<T> unless(ObjectName name, Mono<T> used) {
             return used.onErrorResume(KeysFailed.class, why -> Mono.fromRunnable(() -> closed.put(name, why)))
-                    .onErrorResume(
-                            RepositorySearch::isNoSoundObject, why -> Mono.fromRunnable(() -> damaged.put(name, why)));
+                    .onErrorResume(FoundFile::isNoSoundObject, why -> Mono.fromRunnable(() -> damaged.put(name, why)));
         }
 
         void tell(AsFoundSegment used) {

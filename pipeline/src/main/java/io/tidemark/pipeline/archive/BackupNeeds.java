@@ -63,7 +63,7 @@ final class BackupNeeds {
 
     private boolean isPassedOver(Throwable error) {
         return unreadable == Unreadable.PASSED_OVER
-                && (error instanceof NotInThisVersion || RepositorySearch.isNoSoundObject(error));
+                && (error instanceof NotInThisVersion || FoundFile.isNoSoundObject(error));
     }
 
     /**

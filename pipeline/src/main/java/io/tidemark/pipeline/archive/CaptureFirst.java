@@ -28,7 +28,7 @@ import reactor.core.publisher.Mono;
  */
 final class CaptureFirst {
     private final SystemIdentifier system;
-    private final WalArchiver.Settings settings;
+    private final PushSettings settings;
     private final InternalKeys internalKeys;
     private final Compress compress;
     private final CaptureMemory memory;
@@ -37,7 +37,7 @@ final class CaptureFirst {
 
     CaptureFirst(
             SystemIdentifier system,
-            WalArchiver.Settings settings,
+            PushSettings settings,
             InternalKeys internalKeys,
             Compress compress,
             CaptureMemory memory,

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
-import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;

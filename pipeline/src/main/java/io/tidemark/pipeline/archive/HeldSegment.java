@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
 import io.tidemark.pipeline.stage.HeldFile;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;

@@ -4,7 +4,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
@@ -18,7 +17,6 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
-import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.util.Optional;
@@ -35,16 +33,6 @@ import reactor.core.publisher.Mono;
  * not found, {@link AbsenceProof} decides whether it is absent.
  */
 final class RepositorySearch {
-    /**
-     * A file that was found in a repository.
-     *
-     * @param repository its name in the configuration
-     * @param object that holds the file
-     * @param plaintext the file's bytes, given; they are proved to be right only when the flux has completed
-     * @param history of the file's timeline
-     */
-    record FoundFile(
-            String repository, ObjectName object, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {}
 
     /** Limit for objects that belong to one file. Normally there are one or two. */
     private static final int MAX_FORMS = 1000;
@@ -122,8 +110,7 @@ final class RepositorySearch {
                                 .flatMap(facts -> fetch(name))
                                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
                                 .onErrorResume(
-                                        RepositorySearch::isNoSoundObject,
-                                        why -> Mono.fromRunnable(() -> damaged.set(why))),
+                                        FoundFile::isNoSoundObject, why -> Mono.fromRunnable(() -> damaged.set(why))),
                         1))
                 .next()
                 .switchIfEmpty(Mono.fromSupplier(() -> missingOfBranch(sha256, damaged.get())));
@@ -156,11 +143,7 @@ final class RepositorySearch {
     private Mono<Answer> deliverFrom(ObjectName name) {
         return fetch(name)
                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
-                .onErrorResume(RepositorySearch::isNoSoundObject, damage -> deliverGoodCopyOf(name, damage));
-    }
-
-    static boolean isNoSoundObject(Throwable error) {
-        return error instanceof ForeignObject || error instanceof IntegrityFailed || error instanceof DamagedObject;
+                .onErrorResume(FoundFile::isNoSoundObject, damage -> deliverGoodCopyOf(name, damage));
     }
 
     private Mono<Answer> fetch(ObjectName name) {
@@ -264,7 +247,7 @@ final class RepositorySearch {
                         .objects()
                         .verified(name)
                         .map(facts -> new GoodCopy(name, facts.sha256()))
-                        .onErrorResume(RepositorySearch::isNoSoundObject, damage -> Mono.empty()),
+                        .onErrorResume(FoundFile::isNoSoundObject, damage -> Mono.empty()),
                 1));
     }
 

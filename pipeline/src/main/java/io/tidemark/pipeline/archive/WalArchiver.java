@@ -72,20 +72,13 @@ public final class WalArchiver {
     private final List<ConfiguredRepository> repositories;
     private final Origin origin;
     private final ServerKeys server;
-    private final Settings settings;
+    private final PushSettings settings;
     private final WalPreparation preparation;
     private final CaptureFirst capture;
     private final Memory memory;
     private final OptionalPushes optional;
     private final Scheduler files;
     private final EventLog events;
-
-    /**
-     * @param node name of this server in the repositories
-     * @param tool name and version of Tidemark, for the stored facts
-     * @param deadline time limit for a whole push
-     */
-    public record Settings(String node, String tool, Duration deadline) {}
 
     /**
      * Remembers answers between pushes, so that repositories and key servers are not asked again for every file.
@@ -106,7 +99,7 @@ public final class WalArchiver {
             List<ConfiguredRepository> repositories,
             Origin origin,
             ServerKeys server,
-            Settings settings,
+            PushSettings settings,
             Compress compress,
             Memory memory,
             Clock clock,

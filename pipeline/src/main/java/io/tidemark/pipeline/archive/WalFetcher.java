@@ -2,8 +2,6 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
-import io.tidemark.pipeline.archive.RepositorySearch.FoundFile;
-import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.event.Event;
@@ -14,9 +12,7 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.StoreException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -48,21 +43,6 @@ import reactor.core.scheduler.Scheduler;
  * doubt would shut it down, and it would ask for ever anyway.
  */
 public final class WalFetcher {
-    /**
-     * One file that PostgreSQL asks for.
-     *
-     * @param destination relative to the data directory, or absolute
-     * @param through the last segment that a restore has planned with: no file up to it can be absent; null if there was no plan
-     * @param branch which content this server follows if a repository has several for one file
-     */
-    public record FetchRequest(
-            WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
-
-        /** For a server that takes whatever has the file's name. */
-        public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through) {
-            this(file, destination, through, ChosenBranch.none());
-        }
-    }
 
     private static final Duration HEAD_START = Duration.ofSeconds(5);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);

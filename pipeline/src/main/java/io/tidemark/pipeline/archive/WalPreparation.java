@@ -57,7 +57,7 @@ final class WalPreparation {
     WalPreparation(
             Origin origin,
             ServerKeys server,
-            WalArchiver.Settings settings,
+            PushSettings settings,
             Clock clock,
             Compress compress,
             Scheduler files,

@@ -91,7 +91,7 @@ final class BackupRace {
     }
 
     private static Instant countsUntil(Intent other) {
-        return other.deadline().minus(Intents.DEADLINE).plus(SILENCE);
+        return other.deadline().minus(Intent.LIFETIME).plus(SILENCE);
     }
 
     private static Busy busy(Intent other) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup;
 
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -39,7 +40,7 @@ public record BackupResult(
     public static final int MAX_BAD_FILES = 1000;
 
     /** @param blocks block numbers, counted from the start of the relation fork */
-    public record BadFile(String path, List<PageSpan> blocks) {
+    public record BadFile(@SerializedName("file") String path, List<PageSpan> blocks) {
         public BadFile {
             blocks = List.copyOf(blocks);
         }

@@ -31,8 +31,7 @@ import reactor.core.scheduler.Scheduler;
 final class Intents {
     /** Age at which an intent is renewed, at the next pack or while the backup waits for WAL. */
     static final Duration RENEWAL = Duration.ofMinutes(30);
-    /** How long after its last intent a backup may still publish its manifest. Afterwards others may declare it abandoned. */
-    static final Duration DEADLINE = Duration.ofHours(6);
+
     /** How long a failed backup tries to tell the repositories that it has ended. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -137,7 +136,7 @@ final class Intents {
     private Intent next(int number, Instant started, Instant now) {
         BackupKind kind = parent == null ? BackupKind.FULL : BackupKind.INCREMENTAL;
         BackupParts.Claim claim = race.claim();
-        return new Intent(label, number, kind, parent, node, started, now.plus(DEADLINE), claim.slot())
+        return new Intent(label, number, kind, parent, node, started, now.plus(Intent.LIFETIME), claim.slot())
                 .claimedBy(claim.id())
                 .from(first)
                 .using(uses);

@@ -146,7 +146,7 @@ public final class OnlineBackup {
     }
 
     private Mono<BackupResult.Reading> reading(ServerSession session, Site found) {
-        return ReadingChoice.of(session, found.dataDirectory(), online, parts.files());
+        return ReadingChoice.of(session, found.dataDirectory(), online.reading(), online.maxRateKiB(), parts.files());
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -56,11 +57,16 @@ public final class CheckRun {
     /** The deadline is watched from outside, because a probe may hang in a call of the operating system. */
     private Flux<Finding> until(Mono<Long> end, String name, Probe probe) {
         AtomicBoolean late = new AtomicBoolean();
-        Flux<Finding> findings = Flux.create(sink -> sink.onDispose(sequential(() -> {
-                    probe.examine(new ProbeReport(name, sink::next));
-                    return name;
-                })
-                .subscribe(done -> {}, sink::error, sink::complete)));
+        Flux<Finding> findings = Flux.create(sink -> {
+            Disposable running = sequential(() -> {
+                        probe.examine(new ProbeReport(name, finding -> {
+                            var unused = sink.next(finding);
+                        }));
+                        return name;
+                    })
+                    .subscribe(done -> {}, sink::error, sink::complete);
+            var unused = sink.onDispose(running);
+        });
         Finding noAnswer = Finding.failed(
                 name,
                 FailureKind.DEADLINE,

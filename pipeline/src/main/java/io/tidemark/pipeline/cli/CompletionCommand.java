@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -9,7 +7,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 /** {@code completion}: prints the completion script that picocli generates for bash. It also works in zsh. */
 @Command(
@@ -25,16 +22,10 @@ final class CompletionCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromSupplier(() -> {
-            if (!shell.equals("bash") && !shell.equals("zsh")) {
-                throw new UsageError("no completion for that shell; known: bash, zsh");
-            }
-            context.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
-            return ExitCode.DONE;
-        });
+        if (!shell.equals("bash") && !shell.equals("zsh")) {
+            throw new UsageError("no completion for that shell; known: bash, zsh");
+        }
+        context.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
+        return ExitCode.DONE;
     }
 }

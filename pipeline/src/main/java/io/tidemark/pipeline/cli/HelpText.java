@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.cli;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.cli.command.Contract;
@@ -18,7 +17,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
-import reactor.core.publisher.Mono;
 
 /**
  * Prints the help of one command: usage, description, its own options before the common ones, examples (from the command's
@@ -35,14 +33,8 @@ final class HelpText implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromSupplier(() -> {
-            context.console().out().print(text(context.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
-            return ExitCode.DONE;
-        });
+        context.console().out().print(text(context.console().outIsColoured() ? Ansi.ON : Ansi.OFF));
+        return ExitCode.DONE;
     }
 
     String text(Ansi colours) {

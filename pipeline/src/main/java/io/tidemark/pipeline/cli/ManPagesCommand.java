@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ProductVersion;
@@ -14,7 +12,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 /** {@code man-pages}: writes the manual pages. Hidden, because only the build and the packages use it. */
 @Command(name = "man-pages", hidden = true, description = "Writes the manual pages of all commands into a directory.")
@@ -24,15 +21,8 @@ final class ManPagesCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromCallable(() -> {
-                    write(context.workingDirectory().resolve(directory));
-                    return ExitCode.DONE;
-                })
-                .subscribeOn(context.files());
+        write(context.workingDirectory().resolve(directory));
+        return ExitCode.DONE;
     }
 
     private static void write(Path directory) {

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.declaration.Setting;
-import io.tidemark.pipeline.config.declaration.Settings;
-import io.tidemark.pipeline.failure.UsageError;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -28,41 +25,5 @@ public record BackupDefaults(
         AUTO,
         FILES,
         CONNECTION
-    }
-
-    /**
-     * Returns these defaults with the value of the option {@code --checkpoint}.
-     *
-     * @throws UsageError if the value is wrong; it says what was expected
-     */
-    public BackupDefaults withCheckpoint(String text) {
-        return new BackupDefaults(
-                read("--checkpoint", Settings.BACKUP_CHECKPOINT, text), maxRateBytes, archiveTimeout, reading);
-    }
-
-    /**
-     * Returns these defaults with the value of the option {@code --max-rate}.
-     *
-     * @throws UsageError if the value is wrong; it says what was expected
-     */
-    public BackupDefaults withMaxRate(String text) {
-        return new BackupDefaults(
-                checkpoint, read("--max-rate", Settings.BACKUP_MAX_RATE, text), archiveTimeout, reading);
-    }
-
-    /**
-     * Returns these defaults with the value of the option {@code --read}.
-     *
-     * @throws UsageError if the value is wrong; it says what was expected
-     */
-    public BackupDefaults withReading(String text) {
-        return new BackupDefaults(checkpoint, maxRateBytes, archiveTimeout, read("--read", Settings.BACKUP_READ, text));
-    }
-
-    private static <T> T read(String option, Setting<T> setting, String text) {
-        return setting.type()
-                .parse(text)
-                .orElseThrow(() -> new UsageError(
-                        option + " '" + text + "', expected " + setting.type().expected()));
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.declaration.Setting;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -74,7 +73,7 @@ public final class KeyLikeText {
      * base64 contains slashes.
      */
     private static boolean is(String word) {
-        for (String part : Setting.split(word, '/')) {
+        for (String part : word.split("/", -1)) {
             if (isHex(part) || isMixed(part)) {
                 return true;
             }

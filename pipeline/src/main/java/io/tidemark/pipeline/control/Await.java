@@ -182,7 +182,7 @@ public final class Await {
             Thread thread = new Thread(() -> run(steps, sink), "control");
             thread.setDaemon(true);
             thread.start();
-            sink.onCancel(() -> {
+            var unused = sink.onCancel(() -> {
                 CANCELLED.removeIf(earlier -> !earlier.isAlive());
                 CANCELLED.add(thread);
                 thread.interrupt();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.DaemonClient;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
@@ -20,7 +22,7 @@ public final class RunningDaemon {
     private final List<SocketPlace> places;
     private final Scheduler files;
 
-    /** @param files threads for calls that block */
+    /** @param files the timer */
     public RunningDaemon(List<SocketPlace> places, Scheduler files) {
         this.places = List.copyOf(places);
         this.files = files;
@@ -32,17 +34,13 @@ public final class RunningDaemon {
     }
 
     /** Passes the daemon's status on, line by line. Returns false if no daemon listens. */
-    public Mono<Boolean> status(Consumer<String> lines) {
-        return status(lines, List.of(Reception.DAEMON, Reception.STATUS));
+    public boolean status(Consumer<String> lines) {
+        return ask(List.of(Reception.DAEMON, Reception.STATUS), lines);
     }
 
     /** Does the same, with the status as one line of JSON. */
-    public Mono<Boolean> statusAsJson(Consumer<String> line) {
-        return status(line, List.of(Reception.DAEMON, Reception.STATUS, Reception.JSON));
-    }
-
-    private Mono<Boolean> status(Consumer<String> lines, List<String> question) {
-        return Mono.fromCallable(() -> ask(question, lines)).subscribeOn(files);
+    public boolean statusAsJson(Consumer<String> line) {
+        return ask(List.of(Reception.DAEMON, Reception.STATUS, Reception.JSON), line);
     }
 
     private boolean ask(List<String> question, Consumer<String> printed) {
@@ -66,16 +64,17 @@ public final class RunningDaemon {
         return false;
     }
 
-    /** Tells the daemon to stop, and completes when it has ended. Returns false if no daemon listens. */
-    public Mono<Boolean> stop() {
-        Mono<Boolean> gone = Mono.fromCallable(() -> isThere() ? null : true)
-                .subscribeOn(files)
-                .repeatWhenEmpty(MOST_LOOKS, looks -> looks.delayElements(LOOK_AGAIN, files))
-                .onErrorMap(
-                        IllegalStateException.class,
-                        tooOften -> new DeadlinePassed("the daemon was told to stop and still runs after 10 s"));
-        return Mono.fromCallable(() -> ask(List.of(Reception.DAEMON, Reception.STOP), line -> {}))
-                .subscribeOn(files)
-                .flatMap(told -> told ? gone : Mono.just(false));
+    /** Tells the daemon to stop, and waits until it has ended. Returns false if no daemon listens. */
+    public boolean stop() {
+        if (!ask(List.of(Reception.DAEMON, Reception.STOP), line -> {})) {
+            return false;
+        }
+        for (int looks = 0; isThere(); looks++) {
+            if (looks == MOST_LOOKS) {
+                throw new DeadlinePassed("the daemon was told to stop and still runs after 10 s");
+            }
+            awaitDone(Mono.delay(LOOK_AGAIN, files));
+        }
+        return true;
     }
 }

@@ -29,11 +29,13 @@ import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.decorator.Meter;
+import io.tidemark.sinks.decorator.StoreOperation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -177,9 +179,19 @@ public final class CommandContext {
         return stores.newRoot(cluster, repository);
     }
 
-    /** Returns counters of all requests, by the names of the repositories. archive-push and archive-get do not count theirs. */
-    public Map<String, Meter> traffic() {
-        return configured.traffic();
+    /** Returns the present counts by repository and operation, without operations that had no request. archive-push and archive-get do not count. */
+    public Map<String, Map<String, Meter.Traffic>> requests() {
+        Map<String, Map<String, Meter.Traffic>> all = new LinkedHashMap<>();
+        configured.traffic().forEach((repository, meter) -> {
+            Map<String, Meter.Traffic> used = new LinkedHashMap<>();
+            for (StoreOperation operation : StoreOperation.values()) {
+                if (meter.of(operation).requests() > 0) {
+                    used.put(operation.toString(), meter.of(operation));
+                }
+            }
+            all.put(repository, used);
+        });
+        return all;
     }
 
     /** Returns the keys that the configuration names. */

@@ -26,7 +26,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -59,12 +59,12 @@ public final class Json {
 
     /** The field is left out if the component is null. */
     @Retention(RetentionPolicy.RUNTIME)
-    @Target(ElementType.RECORD_COMPONENT)
+    @Target(ElementType.FIELD)
     public @interface IfPresent {}
 
     /** The fields of this component are written into the object that contains it; none if it is null. */
     @Retention(RetentionPolicy.RUNTIME)
-    @Target(ElementType.RECORD_COMPONENT)
+    @Target(ElementType.FIELD)
     public @interface Inline {}
 
     /** The component is not written. */
@@ -127,14 +127,14 @@ public final class Json {
         }
 
         private static Set<String> named(Class<?> type, Class<? extends Annotation> mark) {
-            return Stream.of(type.getRecordComponents())
+            return Stream.of(type.getDeclaredFields())
                     .filter(component -> component.isAnnotationPresent(mark))
                     .map(Adapters::name)
                     .collect(Collectors.toSet());
         }
 
-        private static String name(RecordComponent component) {
-            SerializedName given = component.getAccessor().getAnnotation(SerializedName.class);
+        private static String name(Field component) {
+            SerializedName given = component.getAnnotation(SerializedName.class);
             return given == null ? component.getName() : given.value();
         }
     }

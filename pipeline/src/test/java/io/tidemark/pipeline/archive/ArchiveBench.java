@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.Facts;
@@ -166,8 +165,8 @@ public final class ArchiveBench implements AutoCloseable {
         return new Origin(data, system, segmentSize, postgres);
     }
 
-    WalArchiver.Settings settings() {
-        return new WalArchiver.Settings(node, "tidemark test", deadline);
+    PushSettings settings() {
+        return new PushSettings(node, "tidemark test", deadline);
     }
 
     ServerKeys server() {

@@ -9,7 +9,6 @@ import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
-import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.WalFileName;

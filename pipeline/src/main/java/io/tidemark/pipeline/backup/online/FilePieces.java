@@ -9,10 +9,10 @@ import io.tidemark.pipeline.backup.BackupRun;
 import io.tidemark.pipeline.backup.online.LiveReading.Part;
 import io.tidemark.pipeline.backup.pack.Tally;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.source.SourceFailure;
 import io.tidemark.pipeline.backup.source.SourceWalk;
@@ -229,7 +229,7 @@ public final class FilePieces implements ServerPieces {
     private void listed(Piece piece) {
         if (piece instanceof Chunk chunk) {
             crc.update(chunk.slot().plain(), 0, chunk.length());
-            if (chunk.end() == End.OF_FILE) {
+            if (chunk.end() == ChunkEnd.OF_FILE) {
                 SourceFile file = chunk.file().file();
                 Evidence.Sent content = new Evidence.Sent(file.stat().size(), (int) crc.getValue());
                 crc.reset();

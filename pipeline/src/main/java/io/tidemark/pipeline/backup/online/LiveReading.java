@@ -3,12 +3,12 @@ package io.tidemark.pipeline.backup.online;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
 import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.ClusterShape;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.FileStat;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.source.SourceWalk;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -84,7 +84,7 @@ public final class LiveReading implements AutoCloseable {
         record Known(Piece piece) implements Part {}
 
         /** A chunk of a file. */
-        record Stretch(OpenFile file, long position, int length, End end) implements Part {}
+        record Stretch(OpenFile file, long position, int length, ChunkEnd end) implements Part {}
     }
 
     /** Returns the next part; a file's parts follow each other. Empty at the end. For one thread at a time. */
@@ -140,7 +140,7 @@ public final class LiveReading implements AutoCloseable {
         if (length == left) {
             current = null;
         }
-        return new Part.Stretch(file, start, length, length == left ? End.OF_FILE : End.NOT_YET);
+        return new Part.Stretch(file, start, length, length == left ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET);
     }
 
     /** Reads a part. May be called by any thread. */
@@ -179,7 +179,7 @@ public final class LiveReading implements AutoCloseable {
                 System.arraycopy(content, 0, slot.plain(), 0, content.length);
                 FilePath path = HeaderFiles.CONTROL;
                 FileProgress progress = progress(new SourceFile(path, stat.withSize(content.length), null));
-                return Chunk.read(progress, slot, 0, content.length, End.OF_FILE);
+                return Chunk.read(progress, slot, 0, content.length, ChunkEnd.OF_FILE);
             } catch (IntegrityFailed e) {
                 if (tries == CONTROL_TRIES) {
                     throw e;

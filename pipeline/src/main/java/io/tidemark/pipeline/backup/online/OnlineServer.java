@@ -6,7 +6,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.pack.FileProgress.Pages;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.source.ClusterShape;
-import io.tidemark.pipeline.backup.source.SourceWalk;
+import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.FileMode;
@@ -136,7 +136,7 @@ public record OnlineServer(
         Path directory = dataDirectory().orElse(null);
         Path place = Path.of(location);
         return directory != null && place.startsWith(directory) && !place.equals(directory)
-                ? SourceWalk.pathBelow(directory, place)
+                ? DataDirectory.pathBelow(directory, place)
                 : null;
     }
 

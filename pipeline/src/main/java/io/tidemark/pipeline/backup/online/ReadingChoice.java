@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.pipeline.backup.BackupResult.Reading;
-import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
@@ -29,11 +28,15 @@ public final class ReadingChoice {
      * @return the choice and its reason; fails with {@code UsageError} if the caller insists on files and they cannot be read
      */
     public static Mono<Reading> of(
-            ServerSession session, @Nullable Path directory, OnlineBackup.Request request, Scheduler files) {
-        if (request.reading() == BackupDefaults.Reading.CONNECTION) {
+            ServerSession session,
+            @Nullable Path directory,
+            BackupDefaults.Reading asked,
+            @Nullable Integer maxRateKiB,
+            Scheduler files) {
+        if (asked == BackupDefaults.Reading.CONNECTION) {
             return Mono.just(Reading.connection("as asked"));
         }
-        return Mono.fromCallable(() -> obstacle(directory, request))
+        return Mono.fromCallable(() -> obstacle(directory, maxRateKiB))
                 .subscribeOn(files)
                 .flatMap(obstacle -> obstacle.isPresent()
                         ? Mono.just(obstacle)
@@ -41,11 +44,11 @@ public final class ReadingChoice {
                                 .map(may -> may
                                         ? Optional.<String>empty()
                                         : Optional.of("the role may not call pg_backup_start")))
-                .map(obstacle -> obstacle.map(why -> connection(why, request)).orElse(Reading.FILES));
+                .map(obstacle -> obstacle.map(why -> connection(why, asked)).orElse(Reading.FILES));
     }
 
-    private static Reading connection(String why, OnlineBackup.Request request) {
-        if (request.reading() == BackupDefaults.Reading.FILES) {
+    private static Reading connection(String why, BackupDefaults.Reading asked) {
+        if (asked == BackupDefaults.Reading.FILES) {
             throw new UsageError(
                     "the server's files were asked for, but cannot be read: " + why,
                     "run the backup on the server's host as the owner of its files, without a rate, and " + GRANT
@@ -54,9 +57,9 @@ public final class ReadingChoice {
         return Reading.connection(why);
     }
 
-    private static Optional<String> obstacle(@Nullable Path directory, OnlineBackup.Request request)
+    private static Optional<String> obstacle(@Nullable Path directory, @Nullable Integer maxRateKiB)
             throws IOException {
-        if (request.maxRateKiB() != null) {
+        if (maxRateKiB != null) {
             return Optional.of("the server keeps the rate");
         }
         if (directory == null) {

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.backup.pack;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.BackupEvent;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.backup.tde.RelationKeySearch;
@@ -196,7 +196,7 @@ public final class EncryptionDetector implements AutoCloseable {
             if (found != Encryption.NONE) {
                 damaged.opened(relation.locator());
             }
-        } else if (chunk.end() == End.OF_FILE) {
+        } else if (chunk.end() == ChunkEnd.OF_FILE) {
             doubted = null;
             if (hasKey) {
                 damaged.closed(chunk.file().file().path(), relation);

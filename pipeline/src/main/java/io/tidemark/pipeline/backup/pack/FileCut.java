@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.backup.pack;
 
 import io.tidemark.pipeline.backup.online.TornPages;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.ClusterShape;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import java.nio.ByteBuffer;
@@ -74,7 +74,7 @@ public final class FileCut {
         if (isWhole()) {
             progress.ended(new Evidence.Sent(size(), (int) crc.getValue()));
         }
-        return Chunk.read(progress, full, firstPage, length, isWhole() ? End.OF_FILE : End.NOT_YET);
+        return Chunk.read(progress, full, firstPage, length, isWhole() ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET);
     }
 
     private long size() {

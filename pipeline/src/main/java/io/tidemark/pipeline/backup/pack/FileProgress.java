@@ -2,8 +2,9 @@ package io.tidemark.pipeline.backup.pack;
 
 import io.tidemark.pipeline.backup.online.TornPages;
 import io.tidemark.pipeline.backup.parent.KnownFile;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.Evidence;
-import io.tidemark.pipeline.backup.source.Piece;
+import io.tidemark.pipeline.backup.source.FailedPage;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
@@ -174,13 +175,13 @@ public final class FileProgress {
     }
 
     /** Counts a chunk as packed. Fails unless it starts where the one before ended, and the last one ends with the file. */
-    void advance(long position, int length, Piece.End end) {
+    void advance(long position, int length, ChunkEnd end) {
         if (position != packedBytes) {
             throw Tally.disorder(
                     "byte " + position + " of '" + file.path() + "' arrived in place of byte " + packedBytes);
         }
         packedBytes += length;
-        if (end == Piece.End.OF_FILE && packedBytes != file.stat().size()) {
+        if (end == ChunkEnd.OF_FILE && packedBytes != file.stat().size()) {
             throw Tally.disorder(
                     "'" + file.path() + "' has " + file.stat().size() + " bytes, and " + packedBytes + " arrived");
         }
@@ -198,9 +199,9 @@ public final class FileProgress {
     }
 
     /** Adds pages with a wrong checksum or header, in ascending order. */
-    void failed(List<Piece.FailedPage> pages) {
+    void failed(List<FailedPage> pages) {
         RelationSegment relation = file.relation();
-        for (Piece.FailedPage page : pages) {
+        for (FailedPage page : pages) {
             boolean maybe = mayBeTorn != null
                     && relation != null
                     && mayBeTorn.remembers(file.path(), relation, page.block(), page.lsn());

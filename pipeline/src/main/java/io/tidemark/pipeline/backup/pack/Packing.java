@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.PagePlan;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.FileStat;
 import io.tidemark.pipeline.backup.source.Piece;
@@ -148,13 +149,13 @@ public final class Packing implements AutoCloseable {
     private void chunk(Chunk chunk) throws IOException {
         FileProgress file = chunk.file();
         file.advance(chunk.firstPage() * pageBytes, chunk.length(), chunk.end());
-        open = chunk.end() == Piece.End.OF_FILE ? null : file;
+        open = chunk.end() == ChunkEnd.OF_FILE ? null : file;
         store(chunk, file);
         file.bare(chunk.firstPage(), chunk.findings().bare);
         file.digests(chunk.findings().digests);
         file.failed(chunk.findings().failed);
         slots.add(chunk.slot());
-        if (chunk.end() == Piece.End.OF_FILE) {
+        if (chunk.end() == ChunkEnd.OF_FILE) {
             add(file.line(layout(file)), file.evidence());
         }
     }

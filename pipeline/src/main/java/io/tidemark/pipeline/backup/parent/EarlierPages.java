@@ -28,6 +28,8 @@ import reactor.core.publisher.Mono;
  * any thread.
  */
 public final class EarlierPages {
+    /** The bit in the kind of an index entry which says that the checksums of all pages were right. */
+    static final int VERIFIED = 1;
 
     private final @Nullable Header parent;
     private final String whyFull;
@@ -179,16 +181,13 @@ public final class EarlierPages {
      */
     public @Nullable Untouched untouched(Node node, FilePath path, long size, Seen now) {
         FileIndex.Entry known = files.find(path);
-        if (parent == null
-                || known == null
-                || !parent.node().equals(node)
-                || known.stamp() != ParentReading.stamp(size, now)) {
+        if (parent == null || known == null || !parent.node().equals(node) || known.stamp() != stamp(size, now)) {
             return null;
         }
         int capture = known.kind() >> 2;
         return new Untouched(
                 known.layout(),
-                ParentReading.checksums(known.kind()),
+                checksums(known.kind()),
                 capture == 0 ? null : captures.get(capture - 1),
                 known.crc32c());
     }
@@ -205,5 +204,19 @@ public final class EarlierPages {
                         throw new IntegrityFailed("backup " + parent() + " does not name all packs that it refers to");
                     }
                 });
+    }
+
+    static long stamp(long size, Seen seen) {
+        return FileIndex.stamp(
+                size,
+                seen.inode(),
+                seen.modified().getEpochSecond(),
+                seen.modified().getNano(),
+                seen.changed().getEpochSecond(),
+                seen.changed().getNano());
+    }
+
+    static PageChecksums checksums(int kind) {
+        return (kind & VERIFIED) != 0 ? PageChecksums.VERIFIED : PageChecksums.NONE;
     }
 }

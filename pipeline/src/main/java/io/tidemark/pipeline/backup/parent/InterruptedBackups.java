@@ -110,7 +110,7 @@ final class InterruptedBackups {
                                 intent.uses().stream().map(labels::get).filter(Objects::nonNull), Stream.of(left))
                         .flatMap(one -> one.packs.stream())
                         .toList())
-                .onErrorResume(ParentSearch::isExpected, unreadable -> Mono.empty());
+                .onErrorResume(PackIndexes::isExpected, unreadable -> Mono.empty());
     }
 
     /** Returns only packs that every repository has. */

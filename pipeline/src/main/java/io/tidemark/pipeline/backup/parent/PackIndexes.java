@@ -9,9 +9,11 @@ import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.PackIndexLine;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoreException;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -56,7 +58,7 @@ final class PackIndexes {
                 .flatMap(offset -> Buffers.bytes(
                         objects.content(name, ByteRange.of(offset, length - offset), pack.objectLength())))
                 .flatMapIterable(end -> layouts(pack, end))
-                .onErrorResume(ParentSearch::isExpected, unreadable -> Flux.empty());
+                .onErrorResume(PackIndexes::isExpected, unreadable -> Flux.empty());
     }
 
     private static List<Found> layouts(Pack pack, byte[] end) {
@@ -72,5 +74,9 @@ final class PackIndexes {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             throw new IntegrityFailed("the index of pack " + pack.label() + "/" + pack.number() + ": " + e, e);
         }
+    }
+
+    static boolean isExpected(Throwable error) {
+        return error instanceof TidemarkException || error instanceof StoreException;
     }
 }

@@ -40,7 +40,6 @@ final class ParentReading {
      */
     private static final Duration WELL_BEFORE = Duration.ofSeconds(10);
 
-    private static final int VERIFIED = 1;
     private static final int UNCHECKED = 2;
 
     private final SystemIdentifier system;
@@ -77,23 +76,10 @@ final class ParentReading {
                 || file.checksums().state() == PageChecksums.State.FAILED) {
             return FileIndex.Entry.of(layout);
         }
-        int checksums = file.checksums().equals(PageChecksums.VERIFIED) ? VERIFIED : UNCHECKED;
+        int checksums = file.checksums().equals(PageChecksums.VERIFIED) ? EarlierPages.VERIFIED : UNCHECKED;
         int capture = file.tdeKey() == null ? 0 : captures.indexOf(file.tdeKey()) + 1;
-        return new FileIndex.Entry(layout, stamp(file.size(), seen), seen.crc32c(), checksums | capture << 2);
-    }
-
-    static long stamp(long size, Seen seen) {
-        return FileIndex.stamp(
-                size,
-                seen.inode(),
-                seen.modified().getEpochSecond(),
-                seen.modified().getNano(),
-                seen.changed().getEpochSecond(),
-                seen.changed().getNano());
-    }
-
-    static PageChecksums checksums(int kind) {
-        return (kind & VERIFIED) != 0 ? PageChecksums.VERIFIED : PageChecksums.NONE;
+        return new FileIndex.Entry(
+                layout, EarlierPages.stamp(file.size(), seen), seen.crc32c(), checksums | capture << 2);
     }
 
     /**

@@ -16,7 +16,6 @@ import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.sinks.StoreException;
 import java.time.Instant;
 import java.util.List;
 import reactor.core.publisher.Flux;
@@ -60,7 +59,7 @@ public final class ParentSearch {
                         ? Mono.just(EarlierPages.none("there is no earlier backup"))
                         : history(origin.timeline()).flatMap(own -> best(headers, own)))
                 .onErrorResume(
-                        ParentSearch::isExpected,
+                        PackIndexes::isExpected,
                         why -> Mono.just(EarlierPages.none("no earlier one can be read: " + text(why))))
                 .flatMap(found -> withInterrupted(found, now));
     }
@@ -76,7 +75,7 @@ public final class ParentSearch {
                 .filter(packs -> !packs.isEmpty())
                 .flatMap(packs -> found.with(packs, first, origin, room))
                 .defaultIfEmpty(found)
-                .onErrorResume(ParentSearch::isExpected, unreadable -> Mono.just(found));
+                .onErrorResume(PackIndexes::isExpected, unreadable -> Mono.just(found));
     }
 
     /** Returns whether nobody has begun to remove these backups. Asked after the new backup's intent names them. */
@@ -99,10 +98,6 @@ public final class ParentSearch {
                         : Flux.concat(Mono.justOrEmpty(parent), Flux.fromIterable(pages.interrupted()))
                                 .transform(inTurn(label -> RemovalMarks.of(repository, origin.system(), label), 1))
                                 .all(removal -> removal.phase() == RemovalMarks.Phase.KEPT));
-    }
-
-    static boolean isExpected(Throwable error) {
-        return error instanceof TidemarkException || error instanceof StoreException;
     }
 
     private static String text(Throwable why) {

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
 import io.tidemark.pipeline.backup.pack.ChunkWork;
 import io.tidemark.pipeline.backup.pack.FileProgress;
@@ -47,11 +46,11 @@ public sealed interface Piece {
             ChunkSlot slot,
             long firstPage,
             int length,
-            End end,
+            ChunkEnd end,
             Encryption encryption,
             Findings findings)
             implements Piece {
-        public static Chunk read(FileProgress file, ChunkSlot slot, long firstPage, int length, End end) {
+        public static Chunk read(FileProgress file, ChunkSlot slot, long firstPage, int length, ChunkEnd end) {
             return new Chunk(file, slot, firstPage, length, end, Encryption.NONE, Findings.NONE);
         }
 
@@ -69,19 +68,6 @@ public sealed interface Piece {
             return new Chunk(file, slot, firstPage, length, end, encryption, found);
         }
     }
-
-    enum End {
-        OF_FILE,
-        NOT_YET
-    }
-
-    /**
-     * A page with a wrong checksum or an impossible header.
-     *
-     * @param block its number in the relation fork
-     * @param lsn LSN in its header; 0 if the header is impossible
-     */
-    record FailedPage(long block, Lsn lsn) {}
 
     /** How a chunk is stored. */
     sealed interface Storing {

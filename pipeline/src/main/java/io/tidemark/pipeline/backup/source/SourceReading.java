@@ -3,7 +3,6 @@ package io.tidemark.pipeline.backup.source;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
 import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.End;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.io.IOException;
@@ -93,7 +92,7 @@ public final class SourceReading implements AutoCloseable {
             current.close();
             open = null;
         }
-        return Chunk.read(current.progress, slot, firstPage, length, last ? End.OF_FILE : End.NOT_YET);
+        return Chunk.read(current.progress, slot, firstPage, length, last ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET);
     }
 
     private static void fill(OpenFile current, ChunkSlot slot, int length) throws IOException {

@@ -45,20 +45,6 @@ public final class SourceWalk implements AutoCloseable {
      */
     public record Found(SourceEntry entry, Path onDisk) {}
 
-    /** Returns the path relative to {@code root}. */
-    public static FilePath pathBelow(Path root, Path below) {
-        FilePath path = null;
-        for (int i = root.getNameCount() + 1; i <= below.getNameCount(); i++) {
-            Path part = root.resolve(root.relativize(below).subpath(0, i - root.getNameCount()));
-            FilePath name = FilePath.nameOf(part);
-            path = path == null ? name : path.child(name);
-        }
-        if (path == null) {
-            throw new IllegalStateException(below + " taken for something in " + root);
-        }
-        return path;
-    }
-
     /**
      * Returns the next entry; empty at the end.
      *

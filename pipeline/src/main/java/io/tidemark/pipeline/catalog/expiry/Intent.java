@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ public record Intent(
         @Nullable String claim,
         @Nullable WalSegmentName firstSegment,
         List<BackupLabel> uses) {
+    /** How long after its last intent a backup may still publish its manifest. Afterwards others may declare it abandoned. */
+    public static final Duration LIFETIME = Duration.ofHours(6);
+
     public Intent {
         uses = List.copyOf(uses);
     }

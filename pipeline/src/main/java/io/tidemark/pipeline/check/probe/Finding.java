@@ -80,6 +80,7 @@ public record Finding(
     public static Finding failed(String probe, String where, Throwable thrown) {
         // A wait wraps checked exceptions. The finding is about what the store or the server has signalled.
         Throwable failure = thrown instanceof UncheckedIOException io
+                        && io.getCause() != null
                         && Objects.equals(io.getMessage(), io.getCause().getMessage())
                 ? io.getCause()
                 : Exceptions.unwrap(thrown);

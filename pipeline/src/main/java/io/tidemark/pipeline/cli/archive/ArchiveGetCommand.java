@@ -4,9 +4,9 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
+import io.tidemark.pipeline.archive.FetchRequest;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
-import io.tidemark.pipeline.archive.WalFetcher.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -62,17 +62,13 @@ public final class ArchiveGetCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return NextTimeDaemon.after(
+        return await(NextTimeDaemon.after(
                 Mono.defer(() -> answered(
                         context,
                         context.cluster(),
                         Path.of(""),
                         (origin, repositories, fetcher, request) -> fetcher.fetch(request))),
-                context);
+                context));
     }
 
     /** Fetches a file. The daemon may have it in memory already. */

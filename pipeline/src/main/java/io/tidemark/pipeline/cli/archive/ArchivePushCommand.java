@@ -29,11 +29,7 @@ public final class ArchivePushCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return NextTimeDaemon.after(pushed(context), context);
+        return await(NextTimeDaemon.after(pushed(context), context));
     }
 
     private Mono<ExitCode> pushed(CommandContext context) {

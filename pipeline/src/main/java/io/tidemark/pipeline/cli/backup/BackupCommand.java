@@ -2,13 +2,10 @@ package io.tidemark.pipeline.cli.backup;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupParts;
-import io.tidemark.pipeline.backup.BackupResult;
+import io.tidemark.pipeline.backup.BackupPlan;
 import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
@@ -17,30 +14,29 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.repository.ExpireText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.cli.text.TrafficJson;
 import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Settings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.ExpireOperation;
 import io.tidemark.pipeline.engine.operation.OpenedRepositories;
-import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.sinks.decorator.Meter;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 @Command(
         name = "backup",
@@ -116,34 +112,46 @@ public final class BackupCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         requireFitting();
-        ClusterSettings cluster = context.cluster();
-        return Mono.usingWhen(
-                new OpenedRepositories(context, cluster, (repository, why) -> leftOut(context, repository, why)).open(),
-                opened -> {
-                    BackupOperation backup = new BackupOperation(
-                            context,
-                            cluster,
-                            opened,
-                            spill(System.getenv().get("TMPDIR")),
-                            new BackupOperation.Wish(
-                                    full ? BackupKind.FULL : BackupKind.INCREMENTAL,
-                                    null,
-                                    force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED));
-                    Path source = directory;
-                    return source == null
-                            ? online(context, backup, opened)
-                            : stopped(
-                                    context,
-                                    backup,
-                                    opened,
-                                    context.workingDirectory().resolve(source));
-                },
-                OpenedRepositories::close);
+        Path source = directory == null ? null : context.workingDirectory().resolve(directory);
+        try (OpenedRepositories opened = OpenedRepositories.open(
+                context, context.cluster(), (repository, why) -> leftOut(context, repository, why))) {
+            String spill = System.getenv().get("TMPDIR");
+            BackupOperation backup = new BackupOperation(
+                    context,
+                    context.cluster(),
+                    opened.all(),
+                    spill == null ? TemporaryDirectory.writable() : Path.of(spill),
+                    new BackupOperation.Wish(
+                            full ? BackupKind.FULL : BackupKind.INCREMENTAL,
+                            null,
+                            force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED));
+            OnlineBackup.Request request = asked(context.configuration().backup());
+            List<String> names = opened.all().stream().map(Repository::name).toList();
+            if (!dryRun) {
+                ProgressLine progress = new ProgressLine("backup", context.console(), context.clock(), context.cpu());
+                finish(
+                        context,
+                        opened.all(),
+                        await(progress.shownDuring(sequential(
+                                () -> source == null ? backup.run(request, progress) : backup.run(source, progress)))));
+            } else if (source == null) {
+                OnlineBackup.Plan plan = backup.plan(request);
+                report(
+                        context,
+                        BackupJson.of(plan, names),
+                        BackupReport.text(plan, names),
+                        context.console().out());
+            } else {
+                BackupPlan plan = backup.plan(source);
+                report(
+                        context,
+                        BackupJson.of(plan, names),
+                        BackupReport.text(plan, names),
+                        context.console().out());
+            }
+            return ExitCode.DONE;
+        }
     }
 
     private static void leftOut(CommandContext context, String repository, Throwable why) {
@@ -153,10 +161,6 @@ public final class BackupCommand implements Verb {
                         + Printable.of(String.valueOf(why.getMessage())));
     }
 
-    private static Path spill(@Nullable String configured) {
-        return configured == null ? TemporaryDirectory.writable() : Path.of(configured);
-    }
-
     private void requireFitting() {
         if (directory != null && (checkpoint != null || maxRate != null || timeline != null || read != null)) {
             throw new UsageError(
@@ -164,56 +168,40 @@ public final class BackupCommand implements Verb {
         }
     }
 
-    private Mono<ExitCode> online(CommandContext context, BackupOperation backup, List<Repository> opened) {
-        OnlineBackup.Request request = asked(context.configuration().backup());
-        if (dryRun) {
-            return backup.plan(request).map(plan -> {
-                report(
-                        context,
-                        OnlineReport.json(plan, opened),
-                        OnlineReport.text(plan, opened),
-                        context.console().out());
-                return ExitCode.DONE;
-            });
-        }
-        return shown(context, opened, progress -> backup.run(request, progress));
-    }
-
-    private Mono<ExitCode> stopped(
-            CommandContext context, BackupOperation backup, List<Repository> opened, Path source) {
-        if (dryRun) {
-            return backup.plan(source).map(plan -> {
-                report(
-                        context,
-                        BackupReport.json(plan, opened),
-                        BackupReport.text(plan, opened),
-                        context.console().out());
-                return ExitCode.DONE;
-            });
-        }
-        return shown(context, opened, progress -> backup.run(source, progress));
-    }
-
-    private Mono<ExitCode> shown(
-            CommandContext context,
-            List<Repository> opened,
-            Function<Progress, Mono<BackupOperation.Finished>> running) {
-        ProgressLine progress = new ProgressLine("backup", context.console(), context.clock(), context.cpu());
-        return progress.shownDuring(running.apply(progress))
-                .delayUntil(finished ->
-                        hold ? held(context, opened, finished.result().header().label()) : Mono.empty())
-                .map(finished -> told(context, finished));
-    }
-
-    private static Mono<Void> held(CommandContext context, List<Repository> opened, BackupLabel label) {
-        ExpireOperation expire = new ExpireOperation(context, context.cluster());
-        return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> sequential(() -> expire.hold(repository, label)), 1))
-                .then()
-                .onErrorMap(why -> new StoreFailed(
+    private void finish(CommandContext context, List<Repository> opened, BackupOperation.Finished finished) {
+        BackupLabel label = finished.result().header().label();
+        if (hold) {
+            try {
+                opened.forEach(repository -> new ExpireOperation(context, context.cluster()).hold(repository, label));
+            } catch (RuntimeException why) {
+                throw new StoreFailed(
                         "backup " + label + " is stored, but could not be held: " + why.getMessage(),
-                        "try again: tidemark expire --hold " + label));
+                        "try again: tidemark expire --hold " + label,
+                        why);
+            }
+        }
+        List<String> text = new ArrayList<>(BackupReport.text(finished.result()));
+        text.addAll(ExpireText.lines(finished.expiry()));
+        TidemarkException fault = finished.fault();
+        boolean good = fault == null
+                && finished.result().dropped().isEmpty()
+                && finished.expiry().stream().noneMatch(ExpireText::needsAPerson);
+        report(
+                context,
+                new Result(
+                        BackupJson.of(finished.result()), hold, ExpireText.json(finished.expiry()), context.requests()),
+                text,
+                context.console().report(good ? Weight.GOOD : Weight.NEEDS_A_PERSON));
+        if (fault != null) {
+            throw fault;
+        }
     }
+
+    private record Result(
+            @Json.Inline BackupJson.Taken backup,
+            boolean held,
+            List<Record> expiry,
+            Map<String, Map<String, Meter.Traffic>> requests) {}
 
     private static TimelineId timeline(String text) {
         if (!text.matches("[1-9][0-9]{0,9}") || Long.parseLong(text) > 0xFFFFFFFFL) {
@@ -223,40 +211,32 @@ public final class BackupCommand implements Verb {
     }
 
     private OnlineBackup.Request asked(BackupDefaults configured) {
-        BackupDefaults asked = checkpoint == null ? configured : configured.withCheckpoint(checkpoint);
-        asked = maxRate == null ? asked : asked.withMaxRate(maxRate);
-        asked = read == null ? asked : asked.withReading(read);
+        Long rate = configured.maxRateBytes();
+        if (maxRate != null) {
+            rate = option("--max-rate", Settings.BACKUP_MAX_RATE, maxRate);
+        }
+        BackupDefaults asked = new BackupDefaults(
+                checkpoint == null
+                        ? configured.checkpoint()
+                        : option("--checkpoint", Settings.BACKUP_CHECKPOINT, checkpoint),
+                rate,
+                configured.archiveTimeout(),
+                read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read));
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));
     }
 
-    private void report(CommandContext context, JsonObject object, List<String> text, PrintStream lines) {
+    private void report(CommandContext context, Record result, List<String> text, PrintStream lines) {
         if (json) {
-            context.console().out().println(object);
+            context.console().out().println(Json.of(result));
         } else {
             text.forEach(lines::println);
         }
     }
 
-    private ExitCode told(CommandContext context, BackupOperation.Finished finished) {
-        BackupResult result = finished.result();
-        JsonObject object = BackupReport.json(result);
-        object.addProperty("held", hold);
-        object.add("expiry", JsonParser.parseString(Json.of(ExpireText.json(finished.expiry()))));
-        object.add("requests", TrafficJson.of(context.traffic()));
-        List<String> text = new ArrayList<>(BackupReport.text(result));
-        text.addAll(ExpireText.lines(finished.expiry()));
-        report(
-                context,
-                object,
-                text,
-                context.console().report(needsAPerson(finished) ? Weight.NEEDS_A_PERSON : Weight.GOOD));
-        finished.requireGood();
-        return ExitCode.DONE;
-    }
-
-    private static boolean needsAPerson(BackupOperation.Finished finished) {
-        return !finished.isGood()
-                || !finished.result().dropped().isEmpty()
-                || finished.expiry().stream().anyMatch(ExpireText::needsAPerson);
+    private static <T> T option(String option, Setting<T> setting, String text) {
+        return setting.type()
+                .parse(text)
+                .orElseThrow(() -> new UsageError(
+                        option + " '" + text + "', expected " + setting.type().expected()));
     }
 }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.backup;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.engine.console.Printable;
@@ -84,43 +82,5 @@ final class EncryptionReport {
         if (count > SHOWN) {
             lines.add("  " + what + " and " + (count - SHOWN) + " more; --json lists them");
         }
-    }
-
-    static JsonObject json(TdeSummary encryption) {
-        JsonObject json = new JsonObject();
-        json.addProperty("openedRelations", encryption.opened());
-        json.addProperty("asFoundFiles", encryption.asFoundCount());
-        json.add("asFound", texts(encryption.asFound()));
-        json.add("plainWithKey", texts(encryption.plainWithKey()));
-        json.addProperty("plainRelations", encryption.plain().count());
-        json.add("plain", texts(encryption.plain().names()));
-        json.add(
-                "captures",
-                texts(encryption.captures().stream()
-                        .map(capture -> capture.node() + "/" + capture.capture())
-                        .toList()));
-        JsonObject principals = new JsonObject();
-        encryption.principals().forEach((file, use) -> {
-            JsonObject one = new JsonObject();
-            one.addProperty("provider", use.provider());
-            one.addProperty("key", use.key());
-            principals.add(file, one);
-        });
-        json.add("principalKeys", principals);
-        JsonObject closed = new JsonObject();
-        encryption.closed().forEach(closed::addProperty);
-        json.add("closed", closed);
-        json.add(
-                "faults",
-                texts(encryption.faults().stream()
-                        .map(fault -> String.valueOf(fault.getMessage()))
-                        .toList()));
-        return json;
-    }
-
-    private static JsonArray texts(List<String> texts) {
-        JsonArray all = new JsonArray();
-        texts.forEach(all::add);
-        return all;
     }
 }

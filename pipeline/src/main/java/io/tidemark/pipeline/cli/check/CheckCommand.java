@@ -104,12 +104,13 @@ public final class CheckCommand implements Verb {
 
     /** Returns whether the running daemon takes backups of the cluster. Only a service does so. */
     private static Mono<Boolean> scheduleTaken(CommandContext context, String cluster) {
-        return Mono.defer(() -> {
-            StringBuilder said = new StringBuilder();
-            return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files())
-                    .statusAsJson(said::append)
-                    .map(running -> running && HostMetrics.takesBackups(said.toString(), cluster));
-        });
+        return Mono.fromCallable(() -> {
+                    StringBuilder said = new StringBuilder();
+                    return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files())
+                                    .statusAsJson(said::append)
+                            && HostMetrics.takesBackups(said.toString(), cluster);
+                })
+                .subscribeOn(context.files());
     }
 
     private ExitCode told(CommandContext context, CheckReport report) {

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /**
  * {@code daemon}: runs the daemon until it is told to end. This is the only command that works by itself and has subcommands
@@ -37,22 +36,17 @@ public final class DaemonCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.defer(() -> {
-            FileThreads threads = new FileThreads("daemon");
-            Daemon daemon = new Daemon(
-                    setup(context),
-                    new ServedWork(kind(), context, ScheduledBackupCommand.words(context)),
-                    threads,
-                    threads,
-                    context.clock(),
-                    context.events());
-            daemon.obeySignals();
-            return daemon.run().doFinally(signal -> threads.dispose()).thenReturn(ExitCode.DONE);
-        });
+        FileThreads threads = new FileThreads("daemon");
+        Daemon daemon = new Daemon(
+                setup(context),
+                new ServedWork(kind(), context, ScheduledBackupCommand.words(context)),
+                threads,
+                threads,
+                context.clock(),
+                context.events());
+        daemon.obeySignals();
+        awaitDone(daemon.run().doFinally(signal -> threads.dispose()));
+        return ExitCode.DONE;
     }
 
     private Kind kind() {

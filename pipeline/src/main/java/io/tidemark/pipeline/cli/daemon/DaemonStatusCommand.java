@@ -1,18 +1,16 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** {@code daemon status}: prints what the running daemon reports about itself. */
 @Command(
@@ -27,29 +25,14 @@ final class DaemonStatusCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         PrintStream out = context.console().out();
-        return Mono.defer(() -> {
-                    RunningDaemon daemon =
-                            new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files());
-                    return json
-                            ? daemon.statusAsJson(out::println)
-                            : daemon.status(line -> out.println(Printable.of(line)));
-                })
-                .doOnNext(running -> {
-                    if (!running) {
-                        out.println(json ? none() : "no daemon runs for this user: each command does its work itself");
-                    }
-                })
-                .thenReturn(ExitCode.DONE);
-    }
-
-    private static String none() {
-        JsonObject none = new JsonObject();
-        none.addProperty("running", false);
-        return none.toString();
+        RunningDaemon daemon = new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files());
+        if (!(json ? daemon.statusAsJson(out::println) : daemon.status(line -> out.println(Printable.of(line))))) {
+            out.println(
+                    json
+                            ? Json.of(Map.of("running", false))
+                            : "no daemon runs for this user: each command does its work itself");
+        }
+        return ExitCode.DONE;
     }
 }

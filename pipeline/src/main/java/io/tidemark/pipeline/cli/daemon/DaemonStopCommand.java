@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.daemon.RunningDaemon;
@@ -9,7 +7,6 @@ import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import picocli.CommandLine.Command;
-import reactor.core.publisher.Mono;
 
 /** {@code daemon stop}: ends the running daemon in good order. */
 @Command(
@@ -21,14 +18,8 @@ import reactor.core.publisher.Mono;
 final class DaemonStopCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.defer(
-                        () -> new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files()).stop())
-                .doOnNext(ran ->
-                        context.console().report(Weight.GOOD).println(ran ? "stopped" : "no daemon runs for this user"))
-                .thenReturn(ExitCode.DONE);
+        boolean ran = new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files()).stop();
+        context.console().report(Weight.GOOD).println(ran ? "stopped" : "no daemon runs for this user");
+        return ExitCode.DONE;
     }
 }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
@@ -11,7 +9,6 @@ import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import reactor.core.publisher.Mono;
 
 /** {@code scheduled-backup}: the process in which the service takes one backup. Hidden, because only the service starts it. */
 @Command(
@@ -36,16 +33,12 @@ public final class ScheduledBackupCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
         GlobalOptions options = context.options();
-        return new ScheduledJob(context, System.in, context.console().out())
+        new ScheduledJob(context, System.in, context.console().out())
                 .run(
                         options.cluster(),
                         file -> ConfigurationReader.readAgain(
-                                file, options.set(), System.getenv(), context.workingDirectory()))
-                .thenReturn(ExitCode.DONE);
+                                file, options.set(), System.getenv(), context.workingDirectory()));
+        return ExitCode.DONE;
     }
 }

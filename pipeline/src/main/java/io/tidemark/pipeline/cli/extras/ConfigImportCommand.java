@@ -1,9 +1,6 @@
 package io.tidemark.pipeline.cli.extras;
 
-import static io.tidemark.pipeline.control.Await.await;
-
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -13,15 +10,16 @@ import io.tidemark.pipeline.extras.migration.Migration;
 import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import reactor.core.publisher.Mono;
 
 /**
  * {@code config import}: translates the configuration of pgBackRest, WAL-G or Barman, and lists the steps that are left to the
@@ -58,30 +56,17 @@ public final class ConfigImportCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromCallable(() -> {
-                    Path file = out == null
-                            ? USUAL
-                            : context.workingDirectory().resolve(out).normalize();
-                    String archivePush = RestoreCommandLine.word(
-                                    context.installation().launcher().toString()) + " archive-push";
-                    MigrationResult migrated = new Migration(
-                                    file, context.options().cluster(), archivePush)
-                            .of(
-                                    files.stream()
-                                            .map(context.workingDirectory()::resolve)
-                                            .toList(),
-                                    System.getenv());
-                    if (out != null) {
-                        NewFile.write(file, migrated.configuration());
-                    }
-                    print(context.console(), migrated, file, context.options().cluster());
-                    return ExitCode.DONE;
-                })
-                .subscribeOn(context.files());
+        Path file =
+                out == null ? USUAL : context.workingDirectory().resolve(out).normalize();
+        String archivePush =
+                RestoreCommandLine.word(context.installation().launcher().toString()) + " archive-push";
+        MigrationResult migrated = new Migration(file, context.options().cluster(), archivePush)
+                .of(files.stream().map(context.workingDirectory()::resolve).toList(), System.getenv());
+        if (out != null) {
+            NewFile.write(file, migrated.configuration());
+        }
+        print(context.console(), migrated, file, context.options().cluster());
+        return ExitCode.DONE;
     }
 
     private void print(Console console, MigrationResult migrated, Path file, @Nullable String cluster) {
@@ -106,29 +91,19 @@ public final class ConfigImportCommand implements Verb {
         return command.append(" --out ").append(ShellWord.of(file)).toString();
     }
 
-    private static JsonObject json(MigrationResult migrated) {
-        JsonObject all = new JsonObject();
-        all.addProperty("configuration", migrated.configuration());
-        JsonArray remarks = new JsonArray();
-        migrated.remarks().forEach(remark -> {
-            JsonObject one = new JsonObject();
-            one.addProperty("place", remark.place());
-            one.addProperty("setting", remark.setting());
-            one.addProperty("advice", remark.advice());
-            remarks.add(one);
-        });
-        all.add("remarks", remarks);
-        JsonArray commands = new JsonArray();
-        migrated.commands().forEach(commands::add);
-        all.add("commands", commands);
-        JsonArray lines = new JsonArray();
-        migrated.archiveCommands().forEach(line -> {
-            JsonObject one = new JsonObject();
-            one.addProperty("place", line.place());
-            one.addProperty("archive_command", line.command());
-            lines.add(one);
-        });
-        all.add("archive_commands", lines);
-        return all;
+    private record Result(
+            String configuration,
+            List<?> remarks,
+            List<String> commands,
+            @SerializedName("archive_commands") List<Map<String, String>> archiveCommands) {}
+
+    private static String json(MigrationResult migrated) {
+        return Json.of(new Result(
+                migrated.configuration(),
+                migrated.remarks(),
+                migrated.commands(),
+                migrated.archiveCommands().stream()
+                        .map(line -> Map.of("place", line.place(), "archive_command", line.command()))
+                        .toList()));
     }
 }

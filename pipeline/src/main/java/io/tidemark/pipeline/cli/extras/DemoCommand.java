@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.extras;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -10,7 +8,6 @@ import io.tidemark.pipeline.extras.demo.Demo.Kind;
 import io.tidemark.pipeline.extras.demo.Demo.Leftovers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** {@code demo}: runs the demo, and prints each step while it happens. */
 @Command(
@@ -35,20 +32,13 @@ public final class DemoCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.fromCallable(() -> {
-                    Demo.run(
-                            tde ? Kind.ENCRYPTED : Kind.PLAIN,
-                            context.installation(),
-                            keep ? Leftovers.KEEP : Leftovers.REMOVE,
-                            context.clock(),
-                            context.random(),
-                            context.console().out()::println);
-                    return ExitCode.DONE;
-                })
-                .subscribeOn(context.files());
+        Demo.run(
+                tde ? Kind.ENCRYPTED : Kind.PLAIN,
+                context.installation(),
+                keep ? Leftovers.KEEP : Leftovers.REMOVE,
+                context.clock(),
+                context.random(),
+                context.console().out()::println);
+        return ExitCode.DONE;
     }
 }

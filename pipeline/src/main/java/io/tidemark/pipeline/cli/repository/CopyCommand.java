@@ -7,7 +7,6 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.cli.text.TrafficJson;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
@@ -19,9 +18,11 @@ import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.CopyReport;
 import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.sinks.decorator.Meter;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +114,7 @@ public final class CopyCommand implements Verb {
 
     private ExitCode told(CommandContext context, CopyReport report) {
         if (json) {
-            context.console().out().println(Json.of(new Result(report, dryRun, TrafficJson.of(context.traffic()))));
+            context.console().out().println(Json.of(new Result(report, dryRun, context.requests())));
         } else {
             PrintStream lines = dryRun
                     ? context.console().out()
@@ -148,5 +149,6 @@ public final class CopyCommand implements Verb {
         return lines;
     }
 
-    private record Result(@Json.Inline CopyReport report, boolean dryRun, Object requests) {}
+    private record Result(
+            @Json.Inline CopyReport report, boolean dryRun, Map<String, Map<String, Meter.Traffic>> requests) {}
 }

@@ -19,7 +19,7 @@ public final class LimitSettings {
 
     public static final Setting<Integer> WORKERS = new Setting<>(
             "limits.workers",
-            new SettingType.Whole(
+            new WholeNumber(
                     1, 256, new Choice.Word<>("auto", Runtime.getRuntime().availableProcessors())),
             "auto",
             Disclosure.OPEN,
@@ -45,7 +45,7 @@ public final class LimitSettings {
 
     public static final Setting<Integer> COMPRESSION_LEVEL = new Setting<>(
             "compression.level",
-            new SettingType.Whole(1, 19, null),
+            new WholeNumber(1, 19, null),
             "1",
             Disclosure.OPEN,
             "Zstandard's level, for backups and WAL. Level 3 takes up to twice the processor time of level 1. Most tables do not"

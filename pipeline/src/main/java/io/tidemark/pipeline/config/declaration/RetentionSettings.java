@@ -90,7 +90,7 @@ public final class RetentionSettings {
     private static Setting<Integer> count(String name, String documentation, String example) {
         return new Setting<>(
                 "cluster.*.retention." + name,
-                new SettingType.Whole(1, 100_000, null),
+                new WholeNumber(1, 100_000, null),
                 null,
                 Disclosure.OPEN,
                 documentation,

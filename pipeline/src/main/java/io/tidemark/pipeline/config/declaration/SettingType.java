@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The type of a setting's values: it parses them, and says what it expects. No type uses regular expressions: archive-push
@@ -289,25 +288,6 @@ public interface SettingType<T> {
         @Override
         public String expected() {
             return "the name of " + of;
-        }
-    }
-
-    /** A whole number, or a word that stands for a number found out when the program starts. */
-    record Whole(int least, int most, Choice.@Nullable Word<Integer> word) implements SettingType<Integer> {
-        @Override
-        public Optional<Integer> parse(String text) {
-            if (word != null && word.text().equalsIgnoreCase(text)) {
-                return Optional.of(word.value());
-            }
-            return Quantity.digits(text)
-                    .filter(n ->
-                            n.compareTo(BigInteger.valueOf(least)) >= 0 && n.compareTo(BigInteger.valueOf(most)) <= 0)
-                    .map(BigInteger::intValueExact);
-        }
-
-        @Override
-        public String expected() {
-            return (word == null ? "" : word.text() + ", or ") + "a whole number from " + least + " to " + most;
         }
     }
 

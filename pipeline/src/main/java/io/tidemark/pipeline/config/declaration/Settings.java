@@ -287,7 +287,7 @@ public final class Settings {
 
     public static final Setting<Integer> RESTORE_PARALLEL = new Setting<>(
             "restore.parallel",
-            new SettingType.Whole(1, 256, null),
+            new WholeNumber(1, 256, null),
             "8",
             Disclosure.OPEN,
             "How many such requests a restore sends at the same time, so that it does not wait for the store's delay each time. It sends"

@@ -14,10 +14,10 @@ import java.util.Optional;
 
 /** Turns written values into the place of a repository in a bucket. {@link ConfigurationBuilder} uses it. */
 final class BucketValues {
-    private final ConfigurationBuilder values;
+    private final GivenValues values;
     private final Faults faults;
 
-    BucketValues(ConfigurationBuilder values, Faults faults) {
+    BucketValues(GivenValues values, Faults faults) {
         this.values = values;
         this.faults = faults;
     }

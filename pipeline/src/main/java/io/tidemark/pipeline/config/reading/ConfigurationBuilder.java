@@ -9,91 +9,54 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyCacheSettings;
-import io.tidemark.pipeline.config.KeyLikeText;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.Limits;
-import io.tidemark.pipeline.config.Names;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.RestoreSettings;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.config.ScheduleRules;
-import io.tidemark.pipeline.config.SettingOrigin;
-import io.tidemark.pipeline.config.StrayCharacter;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.config.declaration.DaemonSettings;
 import io.tidemark.pipeline.config.declaration.LimitSettings;
 import io.tidemark.pipeline.config.declaration.RetentionSettings;
 import io.tidemark.pipeline.config.declaration.ScheduleSettings;
-import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Turns written values into the records of package config. It first checks each value by the declaration of its setting, then
- * the rules that concern several values together.
+ * Turns written values into the records of package config. It checks the rules that concern several values together.
  */
 final class ConfigurationBuilder {
     private final Faults faults;
-    private final Map<String, Given> values = new LinkedHashMap<>();
-    private final List<EffectiveConfiguration.Line> lines = new ArrayList<>();
-    private final Set<String> faulty = new HashSet<>();
-    private final SortedSet<String> clusters = new TreeSet<>();
-    private final SortedSet<String> repositories = new TreeSet<>();
-    private final SortedSet<String> providers = new TreeSet<>();
-    private int recipients;
+    private final GivenValues values;
 
     /** @param given in order; a later value replaces an earlier one of the same key */
     ConfigurationBuilder(List<Given> given, Faults faults) {
         this.faults = faults;
-        for (Given one : given) {
-            if (one.isValue() && Settings.isListOfValues(one.key())) {
-                list(one);
-            } else {
-                values.remove(one.key());
-                values.put(one.key(), one);
-            }
-        }
-    }
-
-    /** A single value may be given where a list belongs. A variable or {@code --set} can hold several, separated by commas. */
-    private void list(Given whole) {
-        values.keySet().removeIf(key -> key.startsWith(whole.key() + "."));
-        int number = 0;
-        for (String item : Setting.split(whole.text(), ',')) {
-            String key = whole.key() + "." + number++;
-            values.put(key, new Given(key, item.strip(), Given.Form.VALUE, whole.origin()));
-        }
+        this.values = new GivenValues(given, faults);
     }
 
     /** @param remarks warnings to include in the result */
     EffectiveConfiguration build(List<String> remarks, EffectiveConfiguration.Text file) {
-        values.values().forEach(this::check);
+
         SortedMap<String, ClusterSettings> clusterSettings = new TreeMap<>();
-        for (String name : clusters) {
+        for (String name : values.clusters()) {
             clusterSettings.put(name, cluster(name));
         }
         SortedMap<String, RepositorySettings> repositorySettings = new TreeMap<>();
-        for (String name : repositories) {
+        for (String name : values.repositories()) {
             repository(name).ifPresent(settings -> repositorySettings.put(name, settings));
         }
         SortedMap<String, KeyProviderSettings> providerSettings = new TreeMap<>();
-        KeyValues keyValues = new KeyValues(this, faults);
-        for (String name : providers) {
+        KeyValues keyValues = new KeyValues(values, faults);
+        for (String name : values.providers()) {
             keyValues.provider(name).ifPresent(settings -> providerSettings.put(name, settings));
         }
         Configuration configuration = new Configuration(
@@ -101,192 +64,76 @@ final class ConfigurationBuilder {
                 repositorySettings,
                 new KeySettings(
                         providerSettings,
-                        keyValues.recipients(recipients),
-                        orNull(Settings.RECOVERY_KEY),
-                        orNull(Settings.RECOVERY_PASSPHRASE),
-                        orNull(Settings.MEMORY_DIRECTORY),
-                        new KeyCacheSettings(required(Settings.CACHE_LIFETIME), required(Settings.CACHE_STALE_FOR))),
-                new ArchivePushSettings(required(Settings.PUSH_DEADLINE)),
-                new ArchiveGetSettings(required(Settings.GET_DEADLINE), required(Settings.GET_PATIENCE)),
+                        keyValues.recipients(values.recipients()),
+                        values.orNull(Settings.RECOVERY_KEY),
+                        values.orNull(Settings.RECOVERY_PASSPHRASE),
+                        values.orNull(Settings.MEMORY_DIRECTORY),
+                        new KeyCacheSettings(
+                                values.required(Settings.CACHE_LIFETIME), values.required(Settings.CACHE_STALE_FOR))),
+                new ArchivePushSettings(values.required(Settings.PUSH_DEADLINE)),
+                new ArchiveGetSettings(values.required(Settings.GET_DEADLINE), values.required(Settings.GET_PATIENCE)),
                 new BackupDefaults(
-                        required(Settings.BACKUP_CHECKPOINT),
-                        orNull(Settings.BACKUP_MAX_RATE),
-                        required(Settings.BACKUP_ARCHIVE_TIMEOUT),
-                        required(Settings.BACKUP_READ)),
-                new RestoreSettings(required(Settings.RESTORE_RANGE_SIZE), required(Settings.RESTORE_PARALLEL)),
+                        values.required(Settings.BACKUP_CHECKPOINT),
+                        values.orNull(Settings.BACKUP_MAX_RATE),
+                        values.required(Settings.BACKUP_ARCHIVE_TIMEOUT),
+                        values.required(Settings.BACKUP_READ)),
+                new RestoreSettings(
+                        values.required(Settings.RESTORE_RANGE_SIZE), values.required(Settings.RESTORE_PARALLEL)),
                 new Limits(
-                        required(LimitSettings.MEMORY),
-                        required(LimitSettings.WORKERS),
-                        orNull(LimitSettings.UPLOAD),
-                        orNull(LimitSettings.DOWNLOAD)),
-                new CompressionSettings(required(LimitSettings.COMPRESSION_LEVEL)),
+                        values.required(LimitSettings.MEMORY),
+                        values.required(LimitSettings.WORKERS),
+                        values.orNull(LimitSettings.UPLOAD),
+                        values.orNull(LimitSettings.DOWNLOAD)),
+                new CompressionSettings(values.required(LimitSettings.COMPRESSION_LEVEL)),
                 new DaemonRules(
-                        required(DaemonSettings.START),
-                        required(DaemonSettings.IDLE),
-                        required(DaemonSettings.METRICS)));
-        return new EffectiveConfiguration(configuration, lines, remarks, file);
-    }
-
-    /**
-     * Checks one value by itself: the setting must exist, the user's names in its key must be valid, and the value must have
-     * the right type.
-     */
-    private void check(Given one) {
-        List<String> key = Setting.split(one.key());
-        if (!namesAreGood(one, key)) {
-            return;
-        }
-        Optional<Setting<?>> setting = Settings.of(key);
-        if (setting.isPresent()) {
-            declare(key);
-            checkValue(one, setting.get());
-        } else if (Settings.isGroup(key)) {
-            if (one.isValue()) {
-                faults.add(one.origin(), UnknownSetting.describeGroup(one, key));
-            } else {
-                declare(key);
-            }
-        } else {
-            faults.add(one.origin(), UnknownSetting.describe(one.key(), key));
-        }
-    }
-
-    private boolean namesAreGood(Given one, List<String> key) {
-        int name = nameAt(key);
-        if (name < 0 || Names.isName(key.get(name))) {
-            return true;
-        }
-        faults.add(
-                one.origin(),
-                Setting.fits(List.of("#"), List.of(key.get(name)))
-                        ? String.join(".", key.subList(0, name))
-                                + " is not a list: write a name and a colon, and the rest below"
-                        : one.key() + ": \"" + key.get(name)
-                                + "\" is not a valid name: expected a-z, then up to 62 of a-z, 0-9 and -");
-        return false;
-    }
-
-    /** Returns the position of the name that the user chose; -1 if the key has none. */
-    private static int nameAt(List<String> key) {
-        if (key.size() > 1 && (key.get(0).equals("cluster") || key.get(0).equals("repository"))) {
-            return 1;
-        }
-        return key.size() > 2 && key.get(0).equals("keys") && key.get(1).equals("provider") ? 2 : -1;
-    }
-
-    private void declare(List<String> key) {
-        int name = nameAt(key);
-        if (name >= 0) {
-            switch (key.get(0)) {
-                case "cluster" -> clusters.add(key.get(name));
-                case "repository" -> repositories.add(key.get(name));
-                default -> providers.add(key.get(name));
-            }
-        } else if (key.size() > 2 && key.get(1).equals("recipients")) {
-            recipients = Math.max(recipients, Integer.parseInt(key.get(2)) + 1);
-        }
-    }
-
-    private void checkValue(Given one, Setting<?> setting) {
-        boolean good = one.isValue()
-                && !hasStrayEnds(one.text())
-                && setting.type().parse(one.text()).isPresent();
-        if (good || one.form() == Given.Form.NOTHING) {
-            return;
-        }
-        faulty.add(one.key());
-        boolean shown = one.isValue()
-                && setting.disclosure() == Setting.Disclosure.OPEN
-                && KeyLikeText.hidden(one.text()).equals(one.text());
-        faults.add(
-                one.origin(),
-                one.key() + ": expected " + setting.type().expected()
-                        + (shown
-                                ? ", not \"" + one.text() + "\""
-                                        + setting.type().advice(one.text())
-                                : "")
-                        + StrayCharacter.in(one.text())
-                                .map(stray -> "; it has " + stray)
-                                .orElse(""));
-    }
-
-    /** Returns whether the text begins or ends with an invisible character or a typographic quote, as copied text may. */
-    private static boolean hasStrayEnds(String text) {
-        return !text.isEmpty()
-                && (text.charAt(0) > 0x7f || text.charAt(text.length() - 1) > 0x7f)
-                && (StrayCharacter.is(text.charAt(0)) || StrayCharacter.is(text.charAt(text.length() - 1)));
-    }
-
-    /**
-     * Returns the value in force, and notes it for {@code config show}. Empty if none is given and the setting has no default.
-     */
-    <T> Optional<T> value(Setting<T> setting, String... names) {
-        String key = setting.key(names);
-        Given one = values.get(key);
-        String text = setting.byDefault();
-        SettingOrigin origin = SettingOrigin.BY_DEFAULT;
-        if (one != null && one.isValue() && !faulty.contains(key)) {
-            text = one.text();
-            origin = one.origin();
-        }
-        if (text == null) {
-            return Optional.empty();
-        }
-        lines.add(new EffectiveConfiguration.Line(key, setting.type().plain(text), origin.text()));
-        return setting.type().parse(text);
-    }
-
-    <T> T required(Setting<T> setting, String... names) {
-        return value(setting, names)
-                .orElseThrow(() -> new IllegalStateException(setting.pattern() + " has a default that it refuses"));
-    }
-
-    <T> @Nullable T orNull(Setting<T> setting, String... names) {
-        return value(setting, names).orElse(null);
+                        values.required(DaemonSettings.START),
+                        values.required(DaemonSettings.IDLE),
+                        values.required(DaemonSettings.METRICS)));
+        return new EffectiveConfiguration(configuration, values.lines(), remarks, file);
     }
 
     private ClusterSettings cluster(String name) {
         return new ClusterSettings(
                 name,
-                orNull(Settings.DATA_DIRECTORY, name),
-                orNull(Settings.ROOT, name),
-                orNull(Settings.NODE, name),
-                orNull(Settings.CONNECTION, name),
+                values.orNull(Settings.DATA_DIRECTORY, name),
+                values.orNull(Settings.ROOT, name),
+                values.orNull(Settings.NODE, name),
+                values.orNull(Settings.CONNECTION, name),
                 new TdeSettings(
-                        required(Settings.TDE_STATE, name),
+                        values.required(Settings.TDE_STATE, name),
                         tdeProviders(name),
-                        required(Settings.TDE_INTERNAL_KEYS, name)),
-                required(Settings.TIME_ZONE, name),
+                        values.required(Settings.TDE_INTERNAL_KEYS, name)),
+                values.required(Settings.TIME_ZONE, name),
                 new ScheduleRules(
-                        orNull(ScheduleSettings.NORMAL, name),
-                        orNull(ScheduleSettings.FULL, name),
-                        required(ScheduleSettings.RANDOM_DELAY, name),
-                        required(ScheduleSettings.PREFERRED, name),
-                        orNull(ScheduleSettings.MAX_AGE, name)),
+                        values.orNull(ScheduleSettings.NORMAL, name),
+                        values.orNull(ScheduleSettings.FULL, name),
+                        values.required(ScheduleSettings.RANDOM_DELAY, name),
+                        values.required(ScheduleSettings.PREFERRED, name),
+                        values.orNull(ScheduleSettings.MAX_AGE, name)),
                 new RetentionRules(
-                        orNull(RetentionSettings.LAST, name),
-                        orNull(RetentionSettings.DAILY, name),
-                        orNull(RetentionSettings.WEEKLY, name),
-                        orNull(RetentionSettings.MONTHLY, name),
-                        orNull(RetentionSettings.YEARLY, name),
-                        orNull(RetentionSettings.WITHIN, name),
-                        orNull(RetentionSettings.WINDOW, name),
-                        required(RetentionSettings.GRACE, name)));
+                        values.orNull(RetentionSettings.LAST, name),
+                        values.orNull(RetentionSettings.DAILY, name),
+                        values.orNull(RetentionSettings.WEEKLY, name),
+                        values.orNull(RetentionSettings.MONTHLY, name),
+                        values.orNull(RetentionSettings.YEARLY, name),
+                        values.orNull(RetentionSettings.WITHIN, name),
+                        values.orNull(RetentionSettings.WINDOW, name),
+                        values.required(RetentionSettings.GRACE, name)));
     }
 
     private SortedMap<String, String> tdeProviders(String cluster) {
         String group = "cluster." + cluster + ".tde.providers.";
         SortedMap<String, String> found = new TreeMap<>();
-        for (String key : values.keySet()) {
+        for (String key : values.keys()) {
             if (!key.startsWith(group)) {
                 continue;
             }
             String provider = key.substring(group.length());
-            value(Settings.TDE_PROVIDER, cluster, provider).ifPresent(ours -> {
-                if (providers.contains(ours)) {
+            values.value(Settings.TDE_PROVIDER, cluster, provider).ifPresent(ours -> {
+                if (values.providers().contains(ours)) {
                     found.put(provider, ours);
                 } else {
-                    faults.add(originOf(key), key + ": there is no keys.provider." + ours);
+                    faults.add(values.originOf(key), key + ": there is no keys.provider." + ours);
                 }
             });
         }
@@ -294,65 +141,35 @@ final class ConfigurationBuilder {
     }
 
     private Optional<RepositorySettings> repository(String name) {
-        Optional<Path> directory = value(Settings.DIRECTORY, name);
-        Requirement requirement = required(Settings.REQUIRED, name);
+        Optional<Path> directory = values.value(Settings.DIRECTORY, name);
+        Requirement requirement = values.required(Settings.REQUIRED, name);
         RetentionRules retention = retentionOfRepository(name);
         String group = "repository." + name;
-        if (values.keySet().stream().noneMatch(key -> key.startsWith(group + ".s3"))) {
+        if (values.keys().stream().noneMatch(key -> key.startsWith(group + ".s3"))) {
             if (directory.isEmpty()) {
-                missing(Settings.DIRECTORY.key(name), group);
+                values.missing(Settings.DIRECTORY.key(name), group);
             }
             return directory.map(
                     path -> new RepositorySettings(name, new RepositoryPlace.Directory(path), requirement, retention));
         }
         if (directory.isPresent()) {
-            faults.add(originOf(group), group + ": expected either directory or s3");
+            faults.add(values.originOf(group), group + ": expected either directory or s3");
             return Optional.empty();
         }
-        return new BucketValues(this, faults)
+        return new BucketValues(values, faults)
                 .bucket(name)
                 .map(place -> new RepositorySettings(name, place, requirement, retention));
     }
 
     private RetentionRules retentionOfRepository(String name) {
         return new RetentionRules(
-                orNull(RetentionSettings.ofRepository(RetentionSettings.LAST), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.DAILY), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.WEEKLY), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.MONTHLY), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.YEARLY), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.WITHIN), name),
-                orNull(RetentionSettings.ofRepository(RetentionSettings.WINDOW), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.LAST), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.DAILY), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.WEEKLY), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.MONTHLY), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.YEARLY), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.WITHIN), name),
+                values.orNull(RetentionSettings.ofRepository(RetentionSettings.WINDOW), name),
                 RetentionRules.NONE.grace());
-    }
-
-    void missing(String key, String group) {
-        if (!faulty.contains(key)) {
-            faults.add(originOf(group), key + " is missing");
-        }
-    }
-
-    /** Returns whether the configuration mentions the key or anything below it. */
-    boolean isGiven(String group) {
-        return !originOf(group).equals(SettingOrigin.BY_DEFAULT);
-    }
-
-    /** Returns whether the value itself was wrong. This has then been reported already. */
-    boolean isFaulty(String key) {
-        return faulty.contains(key);
-    }
-
-    SortedSet<String> providers() {
-        return providers;
-    }
-
-    /** Returns the place where the key, or anything below it, is mentioned first. */
-    SettingOrigin originOf(String group) {
-        for (Given one : values.values()) {
-            if (one.key().equals(group) || one.key().startsWith(group + ".")) {
-                return one.origin();
-            }
-        }
-        return SettingOrigin.BY_DEFAULT;
     }
 }

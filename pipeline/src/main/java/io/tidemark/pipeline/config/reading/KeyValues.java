@@ -22,10 +22,10 @@ final class KeyValues {
     private static final int MOST_RECIPIENTS = 100;
     private static final int MOST_LISTED = 16;
 
-    private final ConfigurationBuilder values;
+    private final GivenValues values;
     private final Faults faults;
 
-    KeyValues(ConfigurationBuilder values, Faults faults) {
+    KeyValues(GivenValues values, Faults faults) {
         this.values = values;
         this.faults = faults;
     }

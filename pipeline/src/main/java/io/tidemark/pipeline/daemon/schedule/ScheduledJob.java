@@ -11,13 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /** The child process of a scheduled backup. {@link JobProcesses} starts it, and says how the two work together. */
 public final class ScheduledJob {
@@ -43,20 +43,21 @@ public final class ScheduledJob {
      *
      * @param reading makes the configuration from the service's file
      */
-    public Mono<Void> run(
-            @Nullable String cluster, Function<EffectiveConfiguration.Text, EffectiveConfiguration> reading) {
-        return Mono.fromCallable(() -> JobMessages.request(orders.readLine()))
-                .subscribeOn(context.files())
-                .flatMap(request -> Mono.defer(() -> backup(cluster, reading.apply(request.file()), request))
-                        .map(JobMessages::line)
-                        .onErrorResume(failure -> Mono.just(JobMessages.line(failure))))
-                .publishOn(context.files())
-                .doOnNext(answers::println)
-                .then();
+    public void run(@Nullable String cluster, Function<EffectiveConfiguration.Text, EffectiveConfiguration> reading) {
+        Request request;
+        try {
+            request = JobMessages.request(orders.readLine());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        try {
+            answers.println(JobMessages.line(backup(cluster, reading.apply(request.file()), request)));
+        } catch (RuntimeException failure) {
+            answers.println(JobMessages.line(failure));
+        }
     }
 
-    private Mono<SlotWork.Outcome> backup(
-            @Nullable String cluster, EffectiveConfiguration configuration, Request request) {
+    private SlotWork.Outcome backup(@Nullable String cluster, EffectiveConfiguration configuration, Request request) {
         Thread watch = new Thread(this::endWithTheService, "service");
         watch.setDaemon(true);
         watch.start();

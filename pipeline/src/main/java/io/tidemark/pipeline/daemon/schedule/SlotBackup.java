@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon.schedule;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.backup.BackupParts;
@@ -11,6 +12,10 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Elsewhere;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.BackupOperation;
@@ -19,15 +24,15 @@ import io.tidemark.pipeline.engine.operation.OpenedRepositories;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import reactor.core.publisher.Mono;
+import java.util.Optional;
 
 /** Takes one scheduled backup, in the same way as {@code tidemark backup}. Runs in the process of a {@link ScheduledJob}. */
-final class SlotBackup implements SlotWork {
+final class SlotBackup {
     /** The clocks of a cluster's nodes may differ by this much. */
     private static final Duration SKEW = Duration.ofMinutes(1);
 
@@ -41,14 +46,17 @@ final class SlotBackup implements SlotWork {
         this.events = context.events();
     }
 
-    @Override
-    public Mono<Outcome> run(List<Slot> due) {
-        return Mono.usingWhen(
-                new OpenedRepositories(context, cluster, this::leftOut).open(),
-                opened -> missing(opened.get(0), due)
-                        .flatMap(slot -> taken(opened, slot))
-                        .defaultIfEmpty(new Kept()),
-                OpenedRepositories::close);
+    /** See {@link SlotWork#run}. */
+    Outcome run(List<Slot> due) {
+        try (OpenedRepositories opened = OpenedRepositories.open(context, cluster, this::leftOut)) {
+            Repository first = opened.all().get(0);
+            Optional<Slot> slot = missing(first, due);
+            if (slot.isEmpty()) {
+                return new Kept();
+            }
+            Optional<String> other = elsewhere(first, slot.get(), ownNode());
+            return other.isPresent() ? new Elsewhere(other.get()) : backup(opened.all(), slot.get());
+        }
     }
 
     private void leftOut(String repository, Throwable why) {
@@ -57,27 +65,19 @@ final class SlotBackup implements SlotWork {
     }
 
     /** Returns the first slot for which no node has taken a backup; empty if none is missing. */
-    private static Mono<Slot> missing(Repository repository, List<Slot> due) {
-        return Systems.of(repository.store())
-                .transform(inTurn(system -> sequential(new Inventory(repository.objects(), system)::keptBackups), 1))
-                .flatMapIterable(headers -> headers)
-                .collectList()
-                .flatMapIterable(headers -> due.stream()
-                        .filter(slot -> headers.stream().noneMatch(header -> isFor(slot, header)))
-                        .toList())
-                .next();
+    private static Optional<Slot> missing(Repository repository, List<Slot> due) {
+        List<Header> headers = new ArrayList<>();
+        awaitEach(
+                Systems.of(repository.store()),
+                system -> headers.addAll(new Inventory(repository.objects(), system).keptBackups()));
+        return due.stream()
+                .filter(slot -> headers.stream().noneMatch(header -> isFor(slot, header)))
+                .findFirst();
     }
 
     private static boolean isFor(Slot slot, Header header) {
         return !header.label().time().isBefore(slot.due().minus(SKEW))
                 && (slot.kind() != BackupKind.FULL || header.backup() == BackupKind.FULL);
-    }
-
-    private Mono<Outcome> taken(List<Repository> opened, Slot slot) {
-        return Mono.fromCallable(this::ownNode)
-                .subscribeOn(context.files())
-                .flatMap(own -> elsewhere(opened.get(0), slot, own))
-                .switchIfEmpty(Mono.defer(() -> backup(opened, slot)));
     }
 
     /**
@@ -93,8 +93,8 @@ final class SlotBackup implements SlotWork {
      * Looks for another node that is taking the backup now. An unfinished backup of this node was killed, because only this
      * service takes backups here.
      */
-    private Mono<Outcome> elsewhere(Repository repository, Slot slot, String own) {
-        return Systems.of(repository.store())
+    private Optional<String> elsewhere(Repository repository, Slot slot, String own) {
+        return awaitOptional(Systems.of(repository.store())
                 .transform(inTurn(
                         system -> RunningBackups.of(
                                 repository.objects(), system, context.clock().instant()),
@@ -102,40 +102,25 @@ final class SlotBackup implements SlotWork {
                 .filter(intent -> slot.name().equals(intent.slot()))
                 .map(intent -> intent.node().toString())
                 .filter(node -> !own.isEmpty() && !node.equals(own))
-                .next()
-                .map(Elsewhere::new);
+                .next());
     }
 
-    private Mono<Outcome> backup(List<Repository> opened, Slot slot) {
-        return Mono.defer(() -> {
-            events.report(Event.of(ScheduleEvent.BEGUN)
-                    .with("cluster", cluster.name())
-                    .with("due", slot.name())
-                    .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
-            Wish wish = new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED);
-            return new BackupOperation(context, cluster, opened, TemporaryDirectory.writable(), wish)
-                    .run(BackupOperation.request(context.configuration().backup(), null), Progress.silent())
-                    .doOnNext(finished -> finished.expiry().forEach(this::tellFailure))
-                    .map(SlotBackup::outcome);
-        });
-    }
-
-    private void tellFailure(BackupOperation.Expired expiry) {
-        Throwable why = expiry.failure();
-        if (why != null) {
-            events.report(Event.of(ScheduleEvent.NOT_EXPIRED)
-                    .with("repository", expiry.repository())
-                    .because(why));
+    private Outcome backup(List<Repository> opened, Slot slot) {
+        events.report(Event.of(ScheduleEvent.BEGUN)
+                .with("cluster", cluster.name())
+                .with("due", slot.name())
+                .with("backup", slot.kind() == BackupKind.FULL ? "full" : "normal"));
+        Wish wish = new Wish(slot.kind(), slot.name(), BackupParts.Rivals.RESPECTED);
+        BackupOperation.Finished finished = new BackupOperation(
+                        context, cluster, opened, TemporaryDirectory.writable(), wish)
+                .run(BackupOperation.request(context.configuration().backup(), null), Progress.silent());
+        for (BackupOperation.Expired expiry : finished.expiry()) {
+            if (expiry.failure() != null) {
+                events.report(Event.of(ScheduleEvent.NOT_EXPIRED)
+                        .with("repository", expiry.repository())
+                        .because(expiry.failure()));
+            }
         }
-    }
-
-    private static Outcome outcome(BackupOperation.Finished finished) {
-        String label = finished.result().header().label().value();
-        try {
-            finished.requireGood();
-            return new Taken(label, null);
-        } catch (TidemarkException fault) {
-            return new Taken(label, fault);
-        }
+        return new Taken(finished.result().header().label().value(), finished.fault());
     }
 }

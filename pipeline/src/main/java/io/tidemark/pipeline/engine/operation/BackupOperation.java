@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -15,6 +16,7 @@ import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
@@ -34,9 +36,12 @@ import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.tde.TdeFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
@@ -68,19 +73,15 @@ public final class BackupOperation {
      * @param locks for stores that lock objects: how long the objects are locked that this backup shares with older ones
      */
     public record Finished(BackupResult result, List<Expired> expiry, List<LockReport> locks) {
-        /** @throws TidemarkException if the backup is stored, but has a fault that a person has to know of */
-        public void requireGood() {
-            StoredFaults.requireLocked(result, locks);
-            StoredFaults.requireGoodKeys(result);
-            StoredFaults.requireGoodBlocks(result);
-        }
-
-        public boolean isGood() {
+        /** Returns the fault that a person has to know of, although the backup is stored; null if it is good. */
+        public @Nullable TidemarkException fault() {
             try {
-                requireGood();
-                return true;
+                StoredFaults.requireLocked(result, locks);
+                StoredFaults.requireGoodKeys(result);
+                StoredFaults.requireGoodBlocks(result);
+                return null;
             } catch (TidemarkException fault) {
-                return false;
+                return fault;
             }
         }
     }
@@ -130,36 +131,33 @@ public final class BackupOperation {
     }
 
     /** Returns what a backup of the running server would contain, and checks that it may be taken. */
-    public Mono<OnlineBackup.Plan> plan(OnlineBackup.Request request) {
-        return online(request, Progress.silent(), UNCLAIMED).flatMap(OnlineBackup::plan);
+    public OnlineBackup.Plan plan(OnlineBackup.Request request) {
+        return await(online(request, Progress.silent(), UNCLAIMED).plan());
     }
 
-    public Mono<Finished> run(OnlineBackup.Request request, Progress progress) {
-        return alone(id -> online(request, progress, id)
-                        .flatMap(backup -> backup.run(system -> Flux.fromIterable(opened)
-                                .transform(inTurn(repository -> Systems.requireAdmitted(repository.store(), system)))
-                                .then())))
-                .flatMap(this::finished);
+    public Finished run(OnlineBackup.Request request, Progress progress) {
+        return finished(alone(id -> online(request, progress, id).run(this::admitted)));
+    }
+
+    /** Fails if a repository holds only objects of other clusters: two clusters must not share a directory there. */
+    private Mono<Void> admitted(SystemIdentifier system) {
+        return Flux.fromIterable(opened)
+                .transform(inTurn(repository -> Systems.requireAdmitted(repository.store(), system)))
+                .then();
     }
 
     /**
      * Makes sure that no other process of this user on this host backs the cluster up meanwhile. The repositories tell other
      * hosts.
      */
-    private Mono<BackupResult> alone(Function<String, Mono<BackupResult>> work) {
+    private BackupResult alone(Function<String, Mono<BackupResult>> work) {
         String uuid = opened.get(0).marker().cluster();
-        return Mono.usingWhen(
-                Mono.fromCallable(() -> HostLock.take(
-                                context.keys().memoryDirectory(),
-                                uuid,
-                                context.clock().instant(),
-                                this::newId))
-                        .subscribeOn(context.files()),
-                lock -> work.apply(lock.id()),
-                lock -> Mono.<Void>fromCallable(() -> {
-                    lock.close();
-                    return null;
-                }));
+        try (HostLock lock = HostLock.take(
+                context.keys().memoryDirectory(), uuid, context.clock().instant(), this::newId)) {
+            return await(work.apply(lock.id()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String newId() {
@@ -168,30 +166,24 @@ public final class BackupOperation {
         return HexFormat.of().formatHex(id);
     }
 
-    private Mono<OnlineBackup> online(OnlineBackup.Request request, Progress progress, String claim) {
-        // A service file may have to be read.
-        return Mono.fromCallable(() -> new OnlineBackup(
-                        parts(progress, claim), this::place, context.postgres(), context.connection(cluster), request))
-                .subscribeOn(context.files());
+    private OnlineBackup online(OnlineBackup.Request request, Progress progress, String claim) {
+        return new OnlineBackup(
+                parts(progress, claim), this::place, context.postgres(), context.connection(cluster), request);
     }
 
     /** Returns what a backup of a stopped server's directory would contain. */
-    public Mono<BackupPlan> plan(Path source) {
-        return stopped(source, Progress.silent(), UNCLAIMED).flatMap(backup -> backup.plan(source));
+    public BackupPlan plan(Path source) {
+        return await(stopped(source, Progress.silent(), UNCLAIMED).plan(source));
     }
 
     /** @param source data directory of a server that is stopped, and stays so until the end */
-    public Mono<Finished> run(Path source, Progress progress) {
-        return DataDirectorySystem.requireAdmitted(source, opened, context.files())
-                .then(alone(id -> stopped(source, progress, id).flatMap(backup -> backup.run(source))))
-                .flatMap(this::finished);
+    public Finished run(Path source, Progress progress) {
+        DataDirectorySystem.read(source).ifPresent(system -> awaitDone(admitted(system)));
+        return finished(alone(id -> stopped(source, progress, id).run(source)));
     }
 
-    private Mono<DirectoryBackup> stopped(Path source, Progress progress, String claim) {
-        // The node's name depends on the real path of the directory.
-        return Mono.fromCallable(
-                        () -> new DirectoryBackup(parts(progress, claim), new Node(context.node(cluster, source))))
-                .subscribeOn(context.files());
+    private DirectoryBackup stopped(Path source, Progress progress, String claim) {
+        return new DirectoryBackup(parts(progress, claim), new Node(context.node(cluster, source)));
     }
 
     private OnlineBackup.Site place(OnlineServer server) {
@@ -250,46 +242,39 @@ public final class BackupOperation {
                 "tidemark " + ProductVersion.text());
     }
 
-    private Mono<Finished> finished(BackupResult result) {
-        return expired(result).flatMap(expiry -> locked(result, expiry)).delayUntil(done -> indexed());
-    }
-
-    /**
-     * Adds the new WAL to the index that answers questions about the log. If this fails or takes too long, the next backup does
-     * it.
-     */
-    private Mono<Void> indexed() {
-        return Flux.fromIterable(opened)
+    private Finished finished(BackupResult result) {
+        List<Expired> expiry = expire(result);
+        List<LockReport> locks = opened.stream()
+                .map(repository -> LockExtension.run(repository, context.clock()))
+                .toList();
+        // The new WAL goes into the index that answers questions about it. If this fails or takes too long, the next
+        // backup does it.
+        awaitDone(Flux.fromIterable(opened)
                 .transform(inTurn(repository -> IndexKeeper.update(repository, MOST_INDEXED), 1))
                 .then()
                 .timeout(INDEX_PATIENCE, context.cpu())
-                .onErrorResume(later -> Mono.empty());
+                .onErrorComplete());
+        return new Finished(result, expiry, locks);
     }
 
     /**
      * Applies the retention policy. Never fails, since the backup is already stored. After a damaged backup nothing is removed:
      * the one before may be the last good one.
      */
-    private Mono<List<Expired>> expired(BackupResult result) {
+    private List<Expired> expire(BackupResult result) {
         ExpireOperation expire = new ExpireOperation(context, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
-        return !sound
-                ? Mono.just(List.of())
-                : Flux.fromIterable(opened)
-                        .filter(repository -> expire.isSet(repository.name()))
-                        .transform(inTurn(
-                                repository -> sequential(() -> expire.run(repository, RunMode.APPLY))
-                                        .map(report -> new Expired(repository.name(), report, null))
-                                        .onErrorResume(why -> Mono.just(new Expired(repository.name(), null, why))),
-                                1))
-                        .collectList();
-    }
-
-    private Mono<Finished> locked(BackupResult result, List<Expired> expiry) {
-        return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> sequential(() -> LockExtension.run(repository, context.clock())), 1))
-                .collectList()
-                .map(locks -> new Finished(result, expiry, locks));
+        List<Expired> expiry = new ArrayList<>();
+        for (Repository repository : opened) {
+            if (sound && expire.isSet(repository.name())) {
+                try {
+                    expiry.add(new Expired(repository.name(), expire.run(repository, RunMode.APPLY), null));
+                } catch (RuntimeException why) {
+                    expiry.add(new Expired(repository.name(), null, why));
+                }
+            }
+        }
+        return expiry;
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine.operation;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.archive.Origin;
+import io.tidemark.pipeline.archive.PushSettings;
 import io.tidemark.pipeline.archive.ServerKeys;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
@@ -46,7 +47,7 @@ public final class WalOperations {
                         .toList(),
                 origin,
                 serverKeys(origin),
-                new WalArchiver.Settings(
+                new PushSettings(
                         context.node(cluster, origin.directory()),
                         "tidemark " + ProductVersion.text(),
                         configuration.archivePush().deadline()),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.pipeline.backup.BackupSettings;
+import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.Evidence;
 import io.tidemark.pipeline.backup.source.FileStat;
 import io.tidemark.pipeline.backup.source.Piece;
@@ -80,7 +81,7 @@ class PackingTest {
                         new ConcurrentLinkedQueue<>())) {
             for (String chunk : chunks.split(" ", -1)) {
                 FileProgress file = files.computeIfAbsent(chunk.charAt(0), PackingTest::file);
-                Piece.End end = chunk.endsWith("!") ? Piece.End.OF_FILE : Piece.End.NOT_YET;
+                ChunkEnd end = chunk.endsWith("!") ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET;
                 packing.accept(Piece.Chunk.read(file, new ChunkSlot(), chunk.charAt(1) - '0', PAGE, end)
                         .with(new Piece.Findings(new Piece.Storing.Zeros(), List.of(), new long[1], List.of())));
             }
