@@ -391,7 +391,7 @@ public final class Cluster implements AutoCloseable {
     public PostgresServer newServer(Map<String, String> settings, String... initdb) {
         environment.scratch().given(name + "/data");
         PostgresServer server = serverOn("data");
-        server.initialize(directory.resolve("password"), List.of(initdb));
+        environment.templates().initialize(server, postgres(), directory.resolve("password"), List.of(initdb));
         Map<String, String> all = new LinkedHashMap<>(Map.of(
                 "archive_mode", "on",
                 "archive_command", product.archiveCommand(),
@@ -428,13 +428,13 @@ public final class Cluster implements AutoCloseable {
     /** Returns a server for a data directory of this cluster. */
     public PostgresServer serverOn(String data) {
         PostgresServer server = new PostgresServer(
-                programs,
-                tde == null ? environment.postgres(major) : tde.installation(),
-                directory.resolve(data),
-                directory.resolve("log/" + data + ".log"),
-                PASSWORD);
+                programs, postgres(), directory.resolve(data), directory.resolve("log/" + data + ".log"), PASSWORD);
         servers.add(server);
         return server;
+    }
+
+    private Path postgres() {
+        return tde == null ? environment.postgres(major) : tde.installation();
     }
 
     /** Runs {@code tidemark backup} on the data directory of the stopped server. */

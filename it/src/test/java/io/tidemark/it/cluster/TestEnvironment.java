@@ -27,6 +27,7 @@ public final class TestEnvironment {
     private final ScratchDirectory scratch = ScratchDirectory.create("tidemark-it-");
     private final SharedInstallation shared = SharedInstallation.join();
     private final Path warmJava = WarmJava.installIn(scratch);
+    private final ClusterTemplates templates = new ClusterTemplates(scratch);
     private final Programs programs;
     private final Product product;
     private int clusters;
@@ -60,6 +61,10 @@ public final class TestEnvironment {
         return Map.of(
                 "TIDEMARK_JAVA",
                 Path.of(System.getProperty("java.home"), "bin/java").toString());
+    }
+
+    ClusterTemplates templates() {
+        return templates;
     }
 
     public ScratchDirectory scratch() {

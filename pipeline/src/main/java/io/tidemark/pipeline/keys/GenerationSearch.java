@@ -75,11 +75,6 @@ final class GenerationSearch {
         }
     }
 
-    /** Returns the highest valid number so far; 0 for none. */
-    int valid() {
-        return valid;
-    }
-
     /** Returns how many numbers are too far above the valid one. */
     int outOfReach() {
         return (int) Arrays.stream(numbers).filter(number -> number > top).count();

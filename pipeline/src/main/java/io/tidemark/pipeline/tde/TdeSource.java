@@ -20,9 +20,4 @@ public interface TdeSource {
     default Mono<Boolean> hasContent(FilePath file) {
         return Mono.just(true);
     }
-
-    /** Returns a source for a server without pg_tde. */
-    static TdeSource none() {
-        return scope -> Mono.just(TdeFiles.none());
-    }
 }

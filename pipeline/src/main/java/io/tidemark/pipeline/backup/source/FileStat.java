@@ -74,10 +74,6 @@ public record FileStat(long device, long inode, int mode, long size, Instant mod
         return (mode & TYPE) == LINK;
     }
 
-    boolean isSameFile(FileStat other) {
-        return device == other.device && inode == other.inode;
-    }
-
     public FileMode permissions() {
         return new FileMode(mode & 07777);
     }

@@ -34,14 +34,6 @@ public record FileMode(int bits) {
         return new FileMode(Integer.parseInt(text, 8));
     }
 
-    public static FileMode of(Set<PosixFilePermission> permissions) {
-        int bits = 0;
-        for (int i = 0; i < PERMISSIONS.length; i++) {
-            bits |= permissions.contains(PERMISSIONS[i]) ? 1 << i : 0;
-        }
-        return new FileMode(bits);
-    }
-
     /** Returns the lower nine bits. A restore never sets the set-user-ID, set-group-ID and sticky bits. */
     public Set<PosixFilePermission> permissions() {
         Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);

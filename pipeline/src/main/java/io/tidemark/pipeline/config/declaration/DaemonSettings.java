@@ -30,7 +30,7 @@ public final class DaemonSettings {
 
     public static final Setting<MetricsAddress> METRICS = new Setting<>(
             "daemon.metrics",
-            new SettingType.Listening(),
+            new MetricsAddressText(),
             "127.0.0.1:9797",
             Disclosure.OPEN,
             "The address where the service shows its metrics: to Prometheus at /metrics, and as a page for people at /. Everybody"

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
 import io.tidemark.kmip.client.KmipHost;
-import io.tidemark.pipeline.config.MetricsAddress;
 import io.tidemark.pipeline.config.Names;
 import io.tidemark.pipeline.config.SecretReference;
 import java.math.BigInteger;
@@ -288,24 +287,6 @@ public interface SettingType<T> {
         @Override
         public String expected() {
             return "the name of " + of;
-        }
-    }
-
-    /** An address to listen on, or {@code off}. */
-    record Listening() implements SettingType<MetricsAddress> {
-        @Override
-        public Optional<MetricsAddress> parse(String text) {
-            return MetricsAddress.parse(plain(text));
-        }
-
-        @Override
-        public String plain(String text) {
-            return Choice.isNo(text) ? "off" : text;
-        }
-
-        @Override
-        public String expected() {
-            return "off, or a numeric address with a port, such as 127.0.0.1:9797 or [::1]:9797";
         }
     }
 

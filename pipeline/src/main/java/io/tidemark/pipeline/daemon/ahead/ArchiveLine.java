@@ -216,11 +216,6 @@ final class ArchiveLine implements Disposable {
         return passages.values().stream().filter(Passage::isUnderWay).count();
     }
 
-    /** Returns how many files are stored that PostgreSQL has not asked for yet, or has not taken note of. */
-    synchronized int stored() {
-        return (int) (passages.size() - underWay());
-    }
-
     ReadyFiles ready() {
         return ready;
     }

@@ -28,11 +28,6 @@ public record SocketPlace(Path directory) {
     private static final int WRITABLE_BY_OTHERS = 0022;
     private static final int PERMISSIONS = 0777;
 
-    /** Returns the place where this process's user has its daemon. */
-    public static SocketPlace ofThisProcess(Map<String, String> environment) {
-        return all(environment, RUN, home(uid())).get(0);
-    }
-
     /**
      * Returns every place that the rule can lead to, the valid one first. A daemon may have been started when another place was
      * valid.
