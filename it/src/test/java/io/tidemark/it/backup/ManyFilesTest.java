@@ -53,6 +53,7 @@ final class ManyFilesTest {
             // The schedule's last date has always been missed, so the backup begins at once.
             Programs.Running service = product.start(
                     "daemon",
+                    "--set=daemon.metrics=off",
                     "--set=cluster.prod.connection=" + cluster.connection(server),
                     "--set=cluster.prod.backup.schedule=0 0 1 1 *",
                     "--set=backup.checkpoint=fast");
