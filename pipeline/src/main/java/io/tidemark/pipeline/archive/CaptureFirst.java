@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.CatalogName;

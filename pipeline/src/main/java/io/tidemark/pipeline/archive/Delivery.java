@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;

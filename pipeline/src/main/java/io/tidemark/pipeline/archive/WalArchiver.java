@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.pipeline.archive.ServerKeys.KeysChanged;
+import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.Node;

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.event.Event;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.WalFileName;

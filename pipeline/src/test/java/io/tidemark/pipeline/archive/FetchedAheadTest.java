@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Found;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectName;

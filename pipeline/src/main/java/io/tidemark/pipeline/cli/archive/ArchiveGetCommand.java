@@ -4,9 +4,9 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
-import io.tidemark.pipeline.archive.FetchRequest;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.daemon.fetch;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
-import io.tidemark.pipeline.archive.FetchRequest;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.daemon.fetch.Look.Outcome;
 import io.tidemark.pipeline.engine.MemoryBudget;

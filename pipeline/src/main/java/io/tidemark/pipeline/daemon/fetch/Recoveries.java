@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.daemon.fetch;
 
 import io.tidemark.pipeline.archive.Answer;
-import io.tidemark.pipeline.archive.FetchRequest;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.tidemark.pipeline.engine.operation;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.archive.Origin;
-import io.tidemark.pipeline.archive.PushSettings;
 import io.tidemark.pipeline.archive.ServerKeys;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
+import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProductVersion;

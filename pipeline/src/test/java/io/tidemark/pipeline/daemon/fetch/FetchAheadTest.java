@@ -8,7 +8,7 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.ArchiveBench;
-import io.tidemark.pipeline.archive.FetchRequest;
+import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.MemoryBudget.Lease;
 import io.tidemark.pipeline.failure.Busy;

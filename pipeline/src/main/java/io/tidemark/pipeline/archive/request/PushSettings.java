@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.archive;
+package io.tidemark.pipeline.archive.request;
 
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.archive;
+package io.tidemark.pipeline.archive.request;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ChosenBranch;
