@@ -2,6 +2,7 @@ package io.tidemark.pipeline.daemon;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
+import io.tidemark.pipeline.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,15 +47,8 @@ final class CallCount implements StatusReport.Status {
 
     @Override
     public synchronized JsonObject json() {
-        JsonObject calls = new JsonObject();
-        calls.addProperty("done", answered);
-        calls.addProperty("failed", failed);
-        calls.addProperty("declined", declined);
-        JsonObject why = new JsonObject();
-        reasons.forEach(why::addProperty);
-        calls.add("declinedBecause", why);
-        JsonObject json = new JsonObject();
-        json.add("calls", calls);
-        return json;
+        return Json.fields(Map.of("calls", new Shown(answered, failed, declined, reasons)));
     }
+
+    private record Shown(long done, long failed, long declined, Map<String, ? extends Number> declinedBecause) {}
 }

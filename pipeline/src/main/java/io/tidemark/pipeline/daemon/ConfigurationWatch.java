@@ -8,6 +8,7 @@ import io.tidemark.pipeline.config.MetricsAddress;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.json.Json;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -180,21 +181,20 @@ final class ConfigurationWatch implements StatusReport {
 
         @Override
         public JsonObject json() {
-            JsonObject configuration = new JsonObject();
-            configuration.addProperty("file", file.toString());
-            configuration.addProperty("read", read == null ? null : UtcTime.format(read));
-            if (refused != null) {
-                JsonObject newer = new JsonObject();
-                newer.addProperty("time", UtcTime.format(refused.when()));
-                newer.addProperty("error", refused.why());
-                configuration.add("refused", newer);
-            }
-            JsonObject json = new JsonObject();
-            json.add("configuration", configuration);
-            if (metrics != null) {
-                json.addProperty("metrics", url(metrics));
-            }
-            return json;
+            Refusal newer = refused == null ? null : new Refusal(refused.when(), refused.why());
+            return Json.fields(
+                    new Fields(new InFile(file.toString(), read, newer), metrics == null ? null : url(metrics)));
         }
+
+        private record Fields(
+                InFile configuration,
+                @Json.IfPresent @Nullable String metrics) {}
+
+        private record InFile(
+                String file,
+                @Nullable Instant read,
+                @Json.IfPresent @Nullable Refusal refused) {}
+
+        private record Refusal(Instant time, String error) {}
     }
 }

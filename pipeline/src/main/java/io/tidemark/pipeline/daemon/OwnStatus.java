@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
+import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -27,13 +28,8 @@ record OwnStatus(Kind kind, long pid, Instant since, Path socket) implements Sta
 
     @Override
     public JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("running", true);
-        json.addProperty("version", ProductVersion.text());
-        json.addProperty("pid", pid);
-        json.addProperty("since", UtcTime.format(since));
-        json.addProperty("started", kind.word());
-        json.addProperty("socket", socket.toString());
-        return json;
+        return Json.fields(new Shown(/* running= */ true, ProductVersion.text(), pid, since, kind.word(), socket));
     }
+
+    private record Shown(boolean running, String version, long pid, Instant since, String started, Path socket) {}
 }

@@ -6,7 +6,6 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -16,7 +15,6 @@ import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.KeysetAccess;
@@ -30,8 +28,6 @@ import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.StoreOperation;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -78,7 +74,7 @@ public final class CommandContext {
         this.caller = caller;
         this.occasion = occasion;
         this.log = log;
-        this.configured = new ConfiguredStores(this, occasion);
+        this.configured = new ConfiguredStores(engine, this::configuration, this::events, occasion);
         this.stores = configured;
     }
 
@@ -278,17 +274,9 @@ public final class CommandContext {
         return access.openRemembered(repository.name(), repository.requirement(), store(cluster, repository));
     }
 
-    /** Returns the name of the node to which a data directory belongs: the configured name, or one made of host name and real path. */
+    /** Returns the name of the node to which a data directory belongs. */
     public String node(ClusterSettings cluster, Path dataDirectory) {
-        if (cluster.node() != null) {
-            return cluster.node();
-        }
-        try {
-            String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-            return NodeName.of(host, dataDirectory.toRealPath());
-        } catch (IOException e) {
-            throw new UsageError("the node's default name needs the data directory " + dataDirectory + ": " + e, e);
-        }
+        return LocalNode.of(cluster, dataDirectory);
     }
 
     /** Returns the client for PostgreSQL. Its threads start with the first call. */

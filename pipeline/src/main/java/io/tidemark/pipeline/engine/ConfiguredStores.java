@@ -2,8 +2,10 @@ package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
@@ -15,6 +17,7 @@ import io.tidemark.sinks.s3.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -23,13 +26,18 @@ final class ConfiguredStores implements Stores {
     /** Time limit for one part of an upload. After it, {@code RetryingStore} uploads the whole object again. */
     private static final Duration PART_DEADLINE = Duration.ofMinutes(1);
 
-    private final CommandContext context;
+    private final Engine engine;
+    private final Supplier<Configuration> configuration;
+    private final Supplier<EventLog> events;
     private final Occasion occasion;
     private @Nullable StoreFlow flow;
     private @Nullable Buckets buckets;
 
-    ConfiguredStores(CommandContext context, Occasion occasion) {
-        this.context = context;
+    ConfiguredStores(
+            Engine engine, Supplier<Configuration> configuration, Supplier<EventLog> events, Occasion occasion) {
+        this.engine = engine;
+        this.configuration = configuration;
+        this.events = events;
         this.occasion = occasion;
     }
 
@@ -40,7 +48,7 @@ final class ConfiguredStores implements Stores {
                     cluster,
                     repository,
                     LocalDirectoryStore.open(
-                            place.directory().resolve(cluster.name()), context.files(), context.random()));
+                            place.directory().resolve(cluster.name()), engine.files(), engine.random()));
         }
         RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
         ObjectStore store = buckets().store(bucket, cluster.name());
@@ -54,8 +62,8 @@ final class ConfiguredStores implements Stores {
             return LocalDirectoryStore.create(
                             place.directory().resolve(cluster.name()),
                             cluster.dataDirectory(),
-                            context.files(),
-                            context.random())
+                            engine.files(),
+                            engine.random())
                     .map(store -> flowing(cluster, repository, store));
         }
         RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
@@ -68,12 +76,12 @@ final class ConfiguredStores implements Stores {
     Buckets buckets() {
         if (buckets == null) {
             buckets = new Buckets(
-                    context.files(),
-                    context.clock(),
-                    context.random(),
+                    engine.files(),
+                    engine.clock(),
+                    engine.random(),
                     RetryPolicy.within(PART_DEADLINE),
                     partBytes(),
-                    context.engine().environment());
+                    engine.environment());
         }
         return buckets;
     }
@@ -82,9 +90,9 @@ final class ConfiguredStores implements Stores {
     private long partBytes() {
         long all = occasion == Occasion.COMMAND
                 ? BackupSettings.partBytes(
-                        MemoryBudget.bytesWithin(context.configuration().limits()))
+                        MemoryBudget.bytesWithin(configuration.get().limits()))
                 : MemoryBudget.PARTS_OF_WAL;
-        return PartMemory.share(all, context.configuration().buckets().size());
+        return PartMemory.share(all, configuration.get().buckets().size());
     }
 
     /** Returns why this node may not write to the bucket; null if it may. */
@@ -96,7 +104,7 @@ final class ConfiguredStores implements Stores {
         Path dataDirectory = cluster.dataDirectory();
         String node = cluster.node();
         if (node == null && dataDirectory != null) {
-            node = context.node(cluster, dataDirectory);
+            node = LocalNode.of(cluster, dataDirectory);
         }
         return only.equals(node)
                 ? null
@@ -112,15 +120,15 @@ final class ConfiguredStores implements Stores {
     private synchronized ObjectStore flowing(
             ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
         boolean far = store.capabilities().durability() == StoreCapabilities.Durability.SERVICE;
-        if (occasion.isForOneFile() && !far && !context.configuration().limits().anyRate()) {
+        if (occasion.isForOneFile() && !far && !configuration.get().limits().anyRate()) {
             return store;
         }
         if (flow == null) {
             flow = new StoreFlow(
-                    context.configuration().limits(),
-                    occasion.operationDeadline(context.configuration()),
-                    context.random(),
-                    context.events());
+                    configuration.get().limits(),
+                    occasion.operationDeadline(configuration.get()),
+                    engine.random(),
+                    events.get());
         }
         return flow.around(repository.name(), cluster.name(), store);
     }

@@ -77,6 +77,11 @@ public final class Json {
         return GSON.toJson(value);
     }
 
+    /** Returns the fields of a record or a map, for a caller that joins them with others. */
+    public static JsonObject fields(Object value) {
+        return GSON.toJsonTree(value).getAsJsonObject();
+    }
+
     private static final class Adapters implements TypeAdapterFactory {
         @Override
         public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> token) {

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -151,6 +150,6 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
 
     @Override
     public JsonObject json() {
-        return JsonParser.parseString(Json.of(StandingReport.of(this))).getAsJsonObject();
+        return Json.fields(StandingReport.of(this));
     }
 }
