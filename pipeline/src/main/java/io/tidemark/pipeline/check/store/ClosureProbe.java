@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.check.store;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
@@ -38,9 +37,8 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         if (backup.state() == State.UNREADABLE) {
             broken(report, "backup " + backup.label() + " has a manifest that does not open: " + backup.problem());
         }
-        List<String> missing = backup.state() == State.COMPLETE
-                ? awaitList(new BackupClosure(repository, system, backup).missing())
-                : List.of();
+        List<String> missing =
+                backup.state() == State.COMPLETE ? new BackupClosure(repository, system, backup).missing() : List.of();
         if (!missing.isEmpty()) {
             broken(
                     report,

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -250,7 +251,7 @@ public final class BackupOperation {
         // The new WAL goes into the index that answers questions about it. If this fails or takes too long, the next
         // backup does it.
         awaitDone(Flux.fromIterable(opened)
-                .transform(inTurn(repository -> IndexKeeper.update(repository, MOST_INDEXED), 1))
+                .transform(inTurn(repository -> sequential(() -> IndexKeeper.update(repository, MOST_INDEXED)), 1))
                 .then()
                 .timeout(INDEX_PATIENCE, context.cpu())
                 .onErrorComplete());

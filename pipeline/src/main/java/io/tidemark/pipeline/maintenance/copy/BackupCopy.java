@@ -2,7 +2,6 @@ package io.tidemark.pipeline.maintenance.copy;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
@@ -107,7 +106,7 @@ final class BackupCopy {
         if (!route.share.isWhole()) {
             return;
         }
-        List<String> missing = awaitList(closure.missing());
+        List<String> missing = closure.missing();
         if (!missing.isEmpty()) {
             route.problems.add(manifest(), lacks(missing));
             return;
@@ -118,7 +117,7 @@ final class BackupCopy {
             route.backups.add(header.label().value());
         }
         // An expiry that listed the needed packs before this copy's intent existed may have removed some since then.
-        if (await(closure.missing().hasElements())) {
+        if (!closure.missing().isEmpty()) {
             copyParts(intent);
         }
     }

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -223,11 +222,8 @@ public final class Expiry {
                 .orElse(0);
         return badBlocks > 0
                 ? Optional.of("has " + badBlocks + " damaged blocks")
-                : awaitOptional(new BackupClosure(repository, found.system, found.backup)
-                                .missing()
-                                .take(1)
-                                .next())
-                        .map(missing -> "lacks " + missing);
+                : new BackupClosure(repository, found.system, found.backup)
+                        .missing().stream().findFirst().map(missing -> "lacks " + missing);
     }
 
     private static boolean isNewer(Optional<DatedBackup> backup, DatedBackup than) {

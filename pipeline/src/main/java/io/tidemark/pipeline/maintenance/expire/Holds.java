@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -109,9 +110,7 @@ public record Holds(MarkWriter writer) {
             for (Backup backup : system.backups()) {
                 if (backup.label().equals(label)) {
                     return await(Mono.zip(
-                            new BackupClosure(repository, system, backup)
-                                    .missing()
-                                    .collectList(),
+                            sequential(new BackupClosure(repository, system, backup)::missing),
                             reach(repository, system.system(), backup.header()).singleOptional(),
                             (missing, walTo) ->
                                     new HoldReport(repository.name(), label, standing, missing, walTo.orElse(null))));

@@ -36,13 +36,13 @@ final class LogIndexTest {
         archive(0, 90);
         int without = search(LogSpan.Order.NEWEST_FIRST).requests();
 
-        assertThat(keeper().update(100).block()).isEqualTo(22);
+        assertThat(keeper().update(100)).isEqualTo(22);
 
         Answer answer = search(LogSpan.Order.NEWEST_FIRST);
         assertThat(answer.segments()).containsExactly(segment(41));
         assertThat(answer.requests()).isLessThan(25).isLessThan(without / 4);
         assertThat(search(LogSpan.Order.OLDEST_FIRST).segments()).containsExactly(segment(41));
-        assertThat(keeper().update(100).block()).isZero();
+        assertThat(keeper().update(100)).isZero();
 
         archive.store().names().stream()
                 .filter(name -> name.startsWith("index/"))
@@ -53,7 +53,7 @@ final class LogIndexTest {
     @Test
     void damagedIndex_isIgnored() {
         archive(0, 90);
-        assertThat(keeper().update(100).block()).isEqualTo(22);
+        assertThat(keeper().update(100)).isEqualTo(22);
         archive.store().names().stream()
                 .filter(name -> name.startsWith("index/"))
                 .forEach(name -> archive.store().plant(name, new byte[100]));
@@ -65,13 +65,13 @@ final class LogIndexTest {
     void segmentThatTheIndexDoesNotKnow_isFound() {
         archive(0, 41);
         archive(42, 90);
-        assertThat(keeper().update(100).block()).isEqualTo(22);
+        assertThat(keeper().update(100)).isEqualTo(22);
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).isEmpty();
 
         archive(41, 42);
 
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(41));
-        assertThat(keeper().update(100).block()).isEqualTo(1);
+        assertThat(keeper().update(100)).isEqualTo(1);
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(41));
     }
 

@@ -250,8 +250,7 @@ final class Estate {
         return system.backups().stream()
                 .filter(backup -> backup.label().equals(label))
                 .findFirst()
-                .map(backup -> one(
-                        new BackupClosure(repository, system, backup).missing().collectList()))
+                .map(backup -> new BackupClosure(repository, system, backup).missing())
                 .orElse(List.of("all of it"));
     }
 

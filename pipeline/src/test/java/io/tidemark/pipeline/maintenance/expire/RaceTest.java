@@ -116,9 +116,7 @@ final class RaceTest {
             assertThat(system.backups().stream().filter(Backup::isKept)).isNotEmpty();
             for (Backup backup : system.backups()) {
                 if (backup.isKept()) {
-                    assertThat(one(new BackupClosure(repository, system, backup)
-                                    .missing()
-                                    .collectList()))
+                    assertThat(new BackupClosure(repository, system, backup).missing())
                             .as("seed %s, %s in %s", seed, backup.label(), repository)
                             .isEmpty();
                 }
