@@ -65,19 +65,37 @@ public record WalReach(
         long bytes = 0;
         for (WalSegmentName at = first; wal.contains(at); at = path.segmentAt(through.end(size), size)) {
             SegmentRuns.Run run = wal.runOf(at).orElseThrow();
-            // The run may go on after the path has changed to the next timeline. From the segment of this switch on,
-            // the newer timeline's file is read.
-            Lsn left = path.leg(at.timeline()).map(TimelinePath.Leg::end).orElse(null);
-            through = left == null
-                    ? run.last()
-                    : Collections.min(List.of(
-                            run.last(),
-                            WalSegmentName.of(at.timeline(), left, size).previous(size)));
+            through = lastRead(path, run.last(), size);
             SegmentRuns.Run read = run.part(at, through);
             segments += read.count();
             bytes += read.storedBytes();
         }
         return new WalReach(first, through, segments, bytes, List.of());
+    }
+
+    /** Returns the segments that recovery needs between two stored ones on a path, with one span for each timeline. */
+    public static List<LogSpan> between(
+            TimelinePath path, WalSegmentName before, WalSegmentName after, WalSegmentSize size) {
+        // An old timeline's file for the segment of a switch does not replace that of the new timeline.
+        Lsn from = path.segmentAt(before.start(size), size).equals(before) ? before.end(size) : before.start(size);
+        List<LogSpan> spans = new ArrayList<>();
+        while (from.isBefore(after.start(size))) {
+            WalSegmentName first = path.segmentAt(from, size);
+            WalSegmentName last =
+                    lastRead(path, after.withTimeline(first.timeline()).previous(size), size);
+            spans.add(new LogSpan(first, last));
+            from = last.end(size);
+        }
+        return spans;
+    }
+
+    /** Returns this segment, or the last one before the path leaves its timeline. From the segment of a switch on, the newer timeline's file is read. */
+    private static WalSegmentName lastRead(TimelinePath path, WalSegmentName last, WalSegmentSize size) {
+        Lsn left = path.leg(last.timeline()).map(TimelinePath.Leg::end).orElse(null);
+        return left == null
+                ? last
+                : Collections.min(List.of(
+                        last, WalSegmentName.of(last.timeline(), left, size).previous(size)));
     }
 
     /** Returns the first segment after a missing one that is there and on the path. */

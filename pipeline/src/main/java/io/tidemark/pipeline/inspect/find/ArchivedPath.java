@@ -127,24 +127,6 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         return LogSpan.between(spans, from, to, size);
     }
 
-    /** Returns what is missing where the path changes from one timeline to the next: the end of the earlier one, or the beginning of the later one. */
-    public List<LogSpan> missingAtSwitches() {
-        List<LogSpan> missing = new ArrayList<>();
-        for (int i = 1; i < spans.size(); i++) {
-            WalSegmentName last = spans.get(i - 1).last();
-            WalSegmentName first = spans.get(i).first();
-            WalSegmentName shared = WalSegmentName.of(
-                    last.timeline(), history.endOf(last.timeline()).orElseThrow(), size);
-            if (last.next(size).compareTo(shared) < 0) {
-                missing.add(new LogSpan(last.next(size), shared.previous(size)));
-            }
-            if (shared.withTimeline(first.timeline()).compareTo(first) < 0) {
-                missing.add(new LogSpan(shared.withTimeline(first.timeline()), first.previous(size)));
-            }
-        }
-        return missing;
-    }
-
     public TimelineId timeline() {
         return history.timeline();
     }

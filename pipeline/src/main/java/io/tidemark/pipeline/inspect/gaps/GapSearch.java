@@ -15,6 +15,8 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
@@ -117,9 +119,15 @@ public final class GapSearch {
                     .forEach(range ->
                             gaps.add(judged(path, new LogSpan(range.first(), range.last()), WalGap.Why.EXPIRED)));
         }
-        path.missingAtSwitches()
-                .forEach(gap -> gaps.add(
-                        judged(path, gap, expired.isRemoved(gap.first()) ? WalGap.Why.EXPIRED : WalGap.Why.LOST)));
+        for (int i = 1; i < path.spans().size(); i++) {
+            WalReach.between(
+                            TimelinePath.of(path.history()),
+                            path.spans().get(i - 1).last(),
+                            path.spans().get(i).first(),
+                            size)
+                    .forEach(gap -> gaps.add(
+                            judged(path, gap, expired.isRemoved(gap.first()) ? WalGap.Why.EXPIRED : WalGap.Why.LOST)));
+        }
         return gaps;
     }
 

@@ -139,4 +139,21 @@ final class GapSearchTest {
         assertThat(report.gaps()).extracting(WalGap::first).containsExactly(Fixture.segment(4), second(5));
         assertThat(report.blocking()).isEqualTo(report.gaps().get(0));
     }
+
+    /** A restore would ask for segments 5 and 6 of timeline 2. Timeline 3 never had files with these numbers. */
+    @Test
+    void timelineWithoutAnyWal_isNamedAsARestoreWouldNameIt() {
+        fixture.segments(2, 3);
+        fixture.backup();
+        TimelineId third = new TimelineId(3);
+        fixture.put(
+                ObjectNames.history(Fixture.SYSTEM, third),
+                Facts.HISTORY,
+                "1\t0/5000100\tfirst\n2\t0/7000100\tsecond\n".getBytes(StandardCharsets.UTF_8));
+        fixture.put(ObjectNames.segment(Fixture.SYSTEM, second(7).withTimeline(third)), Facts.WAL, new byte[] {7});
+
+        assertThat(report().gaps())
+                .extracting(gap -> gap.first() + " " + gap.last())
+                .containsExactly(Fixture.segment(4) + " " + Fixture.segment(4), second(5) + " " + second(6));
+    }
 }
