@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.restore;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
@@ -10,27 +11,30 @@ import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.directory.DirectoryCheck;
+import io.tidemark.pipeline.restore.directory.ExtraFiles;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
 import io.tidemark.pipeline.restore.directory.Moves;
 import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.directory.StoppedCluster;
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.ChunkReader;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.FileRestorer;
-import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoredKeyFiles;
-import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.plan.PlannedKeys;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.OwnFiles;
 import io.tidemark.pipeline.restore.server.ReplayedTablespaces;
 import io.tidemark.pipeline.restore.tde.FileChange;
+import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -59,6 +63,7 @@ import reactor.core.scheduler.Scheduler;
  * cluster.
  */
 final class Restoration {
+    private static final String DIRECTORIES = "the directories";
     private static final int SMALL_BYTES = 256 << 10;
     private static final int SMALL_FILES_IN_FLIGHT = 16;
     private static final int SMALL_FILES_SYNCED = 1024;
@@ -69,7 +74,7 @@ final class Restoration {
     private final Progress progress;
     private final Clock clock;
     private final Scheduler files;
-    private final Restore.Reading reading;
+    private final RangeReading reading;
     private final OldKeys oldKeys;
     private final RestoredDirectories directories;
     private final FileRestorer restorer;
@@ -89,7 +94,7 @@ final class Restoration {
             RestorePlan plan,
             @Nullable Unfinished before,
             Progress progress,
-            Restore.Reading reading,
+            RangeReading reading,
             OldKeys oldKeys,
             Clock clock,
             Scheduler cpu,
@@ -114,7 +119,7 @@ final class Restoration {
                 backup.cluster().systemIdentifier(),
                 plan.survey().packs(),
                 cpu);
-        this.plainFiles = FileChange.Choice.ofPlainFiles(
+        this.plainFiles = new PlainFiles(
                 backup.cluster().segmentSize(),
                 backup.redo(),
                 ReplayedTablespaces.inOwnWal(plan.request(), plan.survey()));
@@ -136,47 +141,69 @@ final class Restoration {
     }
 
     /**
-     * Emits what the user should know after the restore. Fails with {@link SourceLost} if the repository failed; after that
+     * Returns what the user should know after the restore. Fails with {@link SourceLost} if the repository failed; after that
      * nothing more is written.
      */
-    Mono<List<String>> run() {
+    List<String> run() {
         PlannedKeys planned = plan.keys();
         if (planned == null) {
             return carryOut();
         }
-        CaptureReader captures =
-                new CaptureReader(plan.source().objects(), plan.draft().system().system());
-        return Mono.usingWhen(
-                planned.preparation().keys(captures, planned.found()).onErrorMap(SourceLost::isWhy, SourceLost::new),
-                made -> {
-                    keys = made;
-                    // repeated from the plan, which may be hours old: the user starts the server next
-                    remarks.addAll(planned.notes());
-                    return (plan.start() == TargetDirectory.Start.STOPPED_CLUSTER
-                                    ? oldKeys.ofRelations(plan.places().root()).doOnNext(made::findOnDisk)
-                                    : Mono.empty())
-                            .then(Mono.defer(this::carryOut));
-                },
-                made -> Mono.fromRunnable(made::close));
+        try (RestoredKeys made = prepare(planned)) {
+            keys = made;
+            // repeated from the plan, which may be hours old: the user starts the server next
+            remarks.addAll(planned.notes());
+            if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
+                made.findOnDisk(oldKeys.ofRelations(plan.places().root()));
+            }
+            return carryOut();
+        }
     }
 
-    private Mono<List<String>> carryOut() {
+    private RestoredKeys prepare(PlannedKeys planned) {
+        try {
+            return planned.preparation()
+                    .keys(
+                            new CaptureReader(
+                                    plan.source().objects(),
+                                    plan.draft().system().system()),
+                            planned.found());
+        } catch (StoreException | TidemarkException | CryptoException why) {
+            throw new SourceLost(why);
+        }
+    }
+
+    private List<String> carryOut() {
         progress.expect(plan.bytes(), plan.steps());
-        return step("the directories", this::makeRoom)
-                .then(Mono.defer(this::removeOtherRestore))
-                .then(step("the directories", this::markDirectories))
-                .then(Mono.defer(this::clearStoppedCluster))
-                .then(step("the directories", this::makeDirectories))
-                .then(Mono.defer(this::countReplaced))
-                .then(Mono.defer(this::restoreFiles))
-                .then(step("the recovery settings", this::writeOwnFiles))
-                .then(step("the links", directories::makeLinks))
-                .then(step("the directories", () -> directories.finish(keys)))
-                .then(step("global/pg_control", directories::publish))
-                .then(Mono.fromSupplier(() -> List.copyOf(remarks)))
-                .onErrorResume(
-                        SourceLost.class,
-                        lost -> step("the files", directories::stopWriting).then(Mono.error(lost)));
+        try {
+            if (before == null) {
+                step(
+                        DIRECTORIES,
+                        () -> moves = plan.old().makeRoom(plan.request(), plan.places(), clock.instant(), remarks));
+                if (plan.start() == DirectoryState.OTHER_BACKUP) {
+                    removeOtherRestore();
+                }
+            }
+            step(DIRECTORIES, this::markDirectories);
+            if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
+                step("global/pg_control", () -> remarks.addAll(stopped.giveUp()));
+                removeExtraFiles();
+            }
+            step(DIRECTORIES, () -> {
+                directories.makeSubdirectories();
+                plan.old().wal().copyTo(plan.places(), plan.start(), moves, keys);
+            });
+            countReplaced();
+            awaitDone(restoreFiles());
+            step("the recovery settings", this::writeOwnFiles);
+            step("the links", directories::makeLinks);
+            step(DIRECTORIES, () -> directories.finish(keys));
+            step("global/pg_control", directories::publish);
+            return remarks;
+        } catch (SourceLost lost) {
+            step("the files", directories::stopWriting);
+            throw lost;
+        }
     }
 
     private void writeOwnFiles() throws IOException {
@@ -187,14 +214,19 @@ final class Restoration {
             Path root = plan.places().root();
             remarks.addAll(new RestoredKeyFiles(root, directories.root()).write(keys));
         }
-        plan.old().wal().announce(plan, directories::at);
+        plan.old().wal().announce(plan.places(), plan.survey(), directories::at);
     }
 
     private interface Step {
         void run() throws IOException;
     }
 
-    private Mono<Void> step(String what, Step step) {
+    /** Runs a step on a thread for files, so that a disk that hangs cannot hold up an interrupt. No step begins after an interrupt. */
+    private void step(String what, Step step) {
+        awaitDone(writing(what, step));
+    }
+
+    private Mono<Void> writing(String what, Step step) {
         return Mono.<Void>fromCallable(() -> {
                     step.run();
                     return null;
@@ -203,29 +235,21 @@ final class Restoration {
                 .subscribeOn(files);
     }
 
-    private void makeRoom() throws IOException {
-        if (before == null) {
-            moves = plan.old().makeRoom(plan.request(), plan.places(), clock.instant(), remarks);
-        }
-    }
-
     /**
      * Removes the files of an interrupted restore of another backup. Its marker stays until then, so that this step may be
      * interrupted as well.
      */
-    private Mono<Void> removeOtherRestore() {
-        if (plan.start() != TargetDirectory.Start.OTHER_BACKUP || before != null) {
-            return Mono.empty();
-        }
-        return step("the directories", () -> {
-                    DirectoryCheck places = requireAsPlanned();
-                    InterruptedRestore.requireNothingElse(plan.places().root(), plan.survey());
-                    for (LinkedDirectory place : plan.places().outside()) {
-                        places.outside(plan.places().root(), place);
-                    }
-                })
-                .then(stopped.clear(manifest(), files)
-                        .onErrorMap(IOException.class, e -> RestoreFailure.writing("the directories", e)));
+    private void removeOtherRestore() {
+        step(DIRECTORIES, () -> {
+            DirectoryCheck places = requireAsPlanned();
+            InterruptedRestore.requireNothingElse(plan.places().root(), plan.survey());
+            requireOutside(places);
+        });
+        removeExtraFiles();
+    }
+
+    private void requireOutside(DirectoryCheck check) {
+        plan.places().outside().forEach(place -> check.outside(plan.places().root(), place));
     }
 
     /** Checks the data directory again, because a user may have read the plan for an hour. */
@@ -240,42 +264,37 @@ final class Restoration {
 
     private void markDirectories() throws IOException {
         DirectoryCheck places = requireAsPlanned();
-        if (before != null && plan.start() == TargetDirectory.Start.OTHER_BACKUP) {
+        if (before != null && plan.start() == DirectoryState.OTHER_BACKUP) {
             before.remove();
         }
-        if (plan.start() == TargetDirectory.Start.STOPPED_CLUSTER) {
+        if (plan.start() == DirectoryState.STOPPED_CLUSTER) {
             remarks.addAll(stopped.saveWal(moves));
         }
-        for (LinkedDirectory place : plan.places().outside()) {
-            places.outside(plan.places().root(), place);
-        }
+        requireOutside(places);
         directories.mark();
     }
 
-    private Mono<Void> clearStoppedCluster() {
-        if (plan.start() != TargetDirectory.Start.STOPPED_CLUSTER) {
-            return Mono.empty();
-        }
-        return step("global/pg_control", () -> remarks.addAll(stopped.giveUp()))
-                .then(stopped.clear(manifest(), files)
-                        .onErrorMap(IOException.class, e -> RestoreFailure.writing("the directories", e)));
-    }
-
-    private void makeDirectories() throws IOException {
-        directories.makeSubdirectories();
-        plan.old().wal().copyTo(plan, moves, keys);
+    /** Removes what the backup does not have. */
+    private void removeExtraFiles() {
+        ExtraFiles extra = new ExtraFiles(
+                plan.places(), plan.survey().directories().keySet(), plan.old().files());
+        awaitDone(manifest()
+                .ofType(StoredFile.class)
+                .filter(plan.survey()::isRestored)
+                .doOnNext(file -> extra.expect(file.path()))
+                .onErrorMap(IOException.class, e -> RestoreFailure.writing(DIRECTORIES, e)));
+        step(DIRECTORIES, extra::clear);
     }
 
     /** Finds the entries of the backup that are not written, because the old cluster's own take their place. */
-    private Mono<Void> countReplaced() {
-        return plan.old().files().isEmpty()
-                ? Mono.empty()
-                : manifest()
-                        .ofType(ManifestLine.Entry.class)
-                        .filter(entry -> plan.survey().isRestored(entry)
-                                && plan.old().files().has(entry.path()))
-                        .doOnNext(entry -> directories.replaced(entry.path()))
-                        .then();
+    private void countReplaced() {
+        if (!plan.old().files().isEmpty()) {
+            awaitDone(manifest()
+                    .ofType(ManifestLine.Entry.class)
+                    .filter(entry -> plan.survey().isRestored(entry)
+                            && plan.old().files().has(entry.path()))
+                    .doOnNext(entry -> directories.replaced(entry.path())));
+        }
     }
 
     /**
@@ -309,7 +328,7 @@ final class Restoration {
     private Mono<Void> sync(List<Places.Spot> written) {
         return Flux.fromIterable(written)
                 .flatMap(
-                        spot -> step(
+                        spot -> writing(
                                 spot.path().toString(),
                                 () -> directories.at(spot.base()).sync(spot.path())),
                         SMALL_FILES_IN_FLIGHT)
@@ -317,10 +336,7 @@ final class Restoration {
     }
 
     private Flux<ManifestLine> manifest() {
-        SystemIdentifier system = plan.draft().system().system();
-        return new CatalogReader(plan.source())
-                .manifest(system, plan.backup())
-                .onErrorMap(SourceLost::isWhy, SourceLost::new);
+        return plan.draft().manifest().onErrorMap(SourceLost::isWhy, SourceLost::new);
     }
 
     private Mono<Places.Spot> restoreFile(StoredFile file) {

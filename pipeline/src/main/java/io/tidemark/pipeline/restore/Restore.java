@@ -1,12 +1,14 @@
 package io.tidemark.pipeline.restore;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.CryptoException;
+import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
-import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -14,9 +16,11 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.directory.OldKeys;
-import io.tidemark.pipeline.restore.files.ChunkReader;
+import io.tidemark.pipeline.restore.directory.RestoreMarker;
+import io.tidemark.pipeline.restore.files.RangeReading;
+import io.tidemark.pipeline.restore.history.Restorable;
+import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.restore.plan.OtherBackup;
-import io.tidemark.pipeline.restore.plan.ParallelDrafts;
 import io.tidemark.pipeline.restore.plan.PlanCompletion;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.plan.RestorePlanner;
@@ -28,11 +32,13 @@ import java.time.Clock;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -52,7 +58,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>The plan is carried out in these steps:
  * <ol>
- * <li>{@link RepositoryFailover} runs the plan. If the repository fails in the middle, it makes a new plan with the other
+ * <li>{@link #run} runs the plan. If the repository fails in the middle, it makes a new plan with the other
  * repositories and goes on in the same directory.
  * <li>{@link Restoration} carries out one plan: it prepares the directories, writes the files and the recovery settings, and
  * puts {@code pg_control} in its place last.
@@ -71,34 +77,8 @@ public final class Restore implements AutoCloseable {
     private final RestoreCommandLine restoreCommand;
     private final KeySources keys;
     private final OldKeys oldKeys;
-    private final Reading reading;
+    private final RangeReading reading;
     private final EventLog events;
-
-    /**
-     * How many bytes are read from a repository at once.
-     *
-     * @param rangeBytes the most that one request asks of a pack
-     * @param parallel how many requests are sent at once
-     */
-    public record Reading(long rangeBytes, int parallel) {
-        private static final long EXPANDED_BYTES = (long) ChunkReader.EXPANDED_AT_ONCE << 20;
-
-        public Reading {
-            if (rangeBytes < 1 || parallel < 1) {
-                throw new IllegalArgumentException("ranges of " + rangeBytes + " bytes, " + parallel + " at once");
-            }
-        }
-
-        /**
-         * Returns the values asked for, or smaller ones that need at most half of the memory budget. The object stores use the
-         * other half.
-         */
-        public static Reading within(long memoryBytes, long rangeBytes, int parallel) {
-            long range = Math.max(1, Math.min(rangeBytes, memoryBytes / 4));
-            long fitting = Math.max(1, memoryBytes / 2 / (range + EXPANDED_BYTES));
-            return new Reading(range, (int) Math.min(parallel, fitting));
-        }
-    }
 
     /**
      * A repository that a restore may read from.
@@ -130,7 +110,7 @@ public final class Restore implements AutoCloseable {
             Scheduler files,
             RestoreCommandLine restoreCommand,
             KeySources keys,
-            Reading reading,
+            RangeReading reading,
             EventLog events) {
         this.clock = clock;
         this.cpu = cpu;
@@ -149,74 +129,92 @@ public final class Restore implements AutoCloseable {
      * @return the plan. If no repository can meet the request, it fails with the error of the first one; after damage the hint
      *     names another backup that can be restored
      */
-    public Mono<RestorePlan> plan(RestoreRequest request, List<Offer> offers) {
-        return plan(request, offers, null)
-                .onErrorResume(Restore::isDamage, damage -> otherBackup(request, offers, damage));
+    public RestorePlan plan(RestoreRequest request, List<Offer> offers) {
+        try {
+            return plan(request, offers, null);
+        } catch (TidemarkException failure) {
+            throw withOtherBackup(failure, request, offers);
+        }
     }
 
-    private static boolean isDamage(Throwable error) {
-        return error instanceof TidemarkException known && known.kind() == FailureKind.INTEGRITY;
+    /** Returns the same failure. After damage, its hint names another backup if one can be restored instead. */
+    private TidemarkException withOtherBackup(TidemarkException failure, RestoreRequest request, List<Offer> offers) {
+        if (failure.kind() != FailureKind.INTEGRITY) {
+            return failure;
+        }
+        OtherBackup search =
+                new OtherBackup(request, restoreCommand.configuration().get(), other -> plan(other, offers, null));
+        Set<BackupLabel> labels = new HashSet<>();
+        for (Offer offer : offers) {
+            try {
+                Restorable.of(await(offer.opening())).stream()
+                        .filter(system ->
+                                request.system() == null || system.system().equals(request.system()))
+                        .forEach(system -> labels.addAll(system.inventory().unexpired()));
+            } catch (RuntimeException unusable) {
+                // This repository has no backup to offer, and the first error is the one to report.
+            }
+        }
+        return search.nameIn(failure, labels);
     }
 
-    /** Fails with the same damage, and names another backup in the hint if one can be restored instead. */
-    private <T> Mono<T> otherBackup(RestoreRequest request, List<Offer> offers, Throwable damage) {
-        Flux<RestoreSource> sources = Flux.fromIterable(offers)
-                .transform(
-                        inTurn(offer -> offer.opening().onErrorResume(Restore::mayOtherDoBetter, e -> Mono.empty())));
-        return Mono.defer(() -> new OtherBackup(
-                                request,
-                                restoreCommand.configuration().get(),
-                                other -> plan(other, offers, /* before= */ null))
-                        .nameIn((TidemarkException) damage, sources))
-                .flatMap(Mono::error);
+    /** @param before the marker that this restore has written with the plan of a repository that failed; null if nothing is written yet */
+    private RestorePlan plan(RestoreRequest request, List<Offer> offers, @Nullable RestoreMarker before) {
+        if (request.target() instanceof RecoveryTarget.Time target
+                && target.time().isAfter(clock.instant())) {
+            throw new RefusedForSafety(
+                    "the target, " + target.describe(ZoneId.systemDefault()) + ", lies in the future: it is "
+                            + TargetTime.setting(clock.instant().truncatedTo(ChronoUnit.SECONDS)) + " now",
+                    "a time without a zone is read in this host's: write the zone with it, as +01:00");
+        }
+        List<RuntimeException> failures = new ArrayList<>();
+        try {
+            List<Draft> drafts = drafts(request, offers, failures);
+            int withoutDraft = failures.size();
+            PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu);
+            for (Draft draft : drafts) {
+                Optional<RestorePlan> plan = attempt(() -> completion.complete(draft, drafts, failures), failures);
+                if (plan.isPresent()) {
+                    if (failures.size() > withoutDraft) {
+                        DraftComparison.requireAsFar(request, draft, drafts.get(0), failures.get(withoutDraft));
+                    }
+                    return plan.get();
+                }
+            }
+        } catch (BranchUndecided undecided) {
+            throw undecided.refusal();
+        }
+        throw firstOf(failures);
     }
 
     /**
-     * @param before what this restore has already written with the plan of a repository that failed; null if nothing is written
-     *     yet
+     * Returns the drafts of the repositories, the best one first.
+     *
+     * @param failures gets why the other repositories have none
      */
-    Mono<RestorePlan> plan(RestoreRequest request, List<Offer> offers, @Nullable Unfinished before) {
-        if (request.target() instanceof RecoveryTarget.Time target
-                && target.time().isAfter(clock.instant())) {
-            return Mono.error(new RefusedForSafety(
-                    "the target, " + target.describe(ZoneId.systemDefault()) + ", lies in the future: it is "
-                            + TargetTime.setting(clock.instant().truncatedTo(ChronoUnit.SECONDS)) + " now",
-                    "a time without a zone is read in this host's: write the zone with it, as +01:00"));
+    private List<Draft> drafts(RestoreRequest request, List<Offer> offers, List<RuntimeException> failures) {
+        List<Mono<RestoreSource>> sources = offers.stream()
+                .map(offer -> offer.opening()
+                        .map(source -> source.decryptingWith(keys.origins()))
+                        .cache())
+                .toList();
+        List<Draft> drafts = new ArrayList<>();
+        for (Mono<RestoreSource> source : sources) {
+            attempt(
+                            () -> new RestorePlanner(
+                                            await(source),
+                                            request,
+                                            keys.origins(),
+                                            oldKeys,
+                                            system -> marks(sources, system),
+                                            files)
+                                    .draft(),
+                            failures)
+                    .ifPresent(drafts::add);
         }
-        return Mono.defer(() -> {
-                    List<Throwable> failures = new ArrayList<>();
-                    List<Mono<RestoreSource>> sources = offers.stream()
-                            .map(offer -> offer.opening()
-                                    .map(source -> source.decryptingWith(keys.origins()))
-                                    .cache())
-                            .toList();
-                    return Flux.fromIterable(sources)
-                            .transform(inTurn(
-                                    opening -> opening.flatMap(source -> new RestorePlanner(
-                                                            source,
-                                                            request,
-                                                            keys.origins(),
-                                                            oldKeys,
-                                                            system -> marks(sources, system),
-                                                            files)
-                                                    .draft())
-                                            .onErrorResume(Restore::mayOtherDoBetter, failed -> {
-                                                failures.add(failed);
-                                                return Mono.empty();
-                                            }),
-                                    1))
-                            .collectList()
-                            .map(Restore::bestFirst)
-                            .delayUntil(drafts -> ParallelDrafts.requireNone(request, drafts))
-                            .doOnNext(drafts -> requireRequired(request, offers, drafts, failures))
-                            .flatMap(drafts -> firstComplete(request, drafts, failures, before));
-                })
-                .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
-    }
-
-    /** Only a required repository has every segment that PostgreSQL has archived. */
-    private static void requireRequired(
-            RestoreRequest request, List<Offer> offers, List<RestorePlan.Draft> drafts, List<Throwable> failures) {
+        DraftComparison.sortBestFirst(drafts);
+        DraftComparison.requireNoneParallel(request, drafts);
+        // Only a required repository has every segment that PostgreSQL has archived.
         List<String> required = offers.stream()
                 .filter(offer -> offer.requirement() == Requirement.REQUIRED)
                 .map(Offer::repository)
@@ -225,38 +223,34 @@ public final class Restore implements AutoCloseable {
                 && !drafts.isEmpty()
                 && drafts.stream()
                         .noneMatch(draft -> required.contains(draft.source().name()))) {
-            LaggingRepository.requireComplete(request, drafts.get(0), failures.get(0));
+            DraftComparison.requireComplete(request, drafts.get(0), failures.get(0));
+        }
+        return drafts;
+    }
+
+    /** Returns the result of a step with one repository. Empty if it fails and another repository may do better; the failure is added then. */
+    private static <T> Optional<T> attempt(Supplier<T> step, List<RuntimeException> failures) {
+        try {
+            return Optional.of(step.get());
+        } catch (RuntimeException failure) {
+            if (!mayOtherDoBetter(failure)) {
+                throw failure;
+            }
+            failures.add(failure);
+            return Optional.empty();
         }
     }
 
     /** Joins what all repositories say about abandoned timelines, because one of them may have been away at that time. */
-    private static Mono<TimelineMarks> marks(List<Mono<RestoreSource>> sources, SystemIdentifier system) {
-        return Flux.fromIterable(sources)
-                .transform(inTurn(
-                        opening -> opening.flatMap(source -> TimelineMarks.of(source.objects(), system))
-                                .onErrorComplete(Restore::mayOtherDoBetter),
-                        1))
-                .reduce(TimelineMarks.NONE, TimelineMarks::and);
-    }
-
-    /**
-     * Sorts the drafts by how far they reach. A draft whose WAL goes on where the newest timeline has branched off comes after
-     * all others, however far it reaches: its repository does not know of the promotion, and has what the old primary wrote
-     * afterwards.
-     */
-    private static List<RestorePlan.Draft> bestFirst(List<RestorePlan.Draft> drafts) {
-        if (drafts.isEmpty()) {
-            return drafts;
+    private static TimelineMarks marks(List<Mono<RestoreSource>> sources, SystemIdentifier system) {
+        TimelineMarks all = TimelineMarks.NONE;
+        for (Mono<RestoreSource> opening : sources) {
+            all = awaitOptional(opening.flatMap(source -> TimelineMarks.of(source.objects(), system))
+                            .onErrorComplete(Restore::mayOtherDoBetter))
+                    .map(all::and)
+                    .orElse(all);
         }
-        TimelinePath newest = drafts.stream()
-                .map(RestorePlan.Draft::path)
-                .max(Comparator.comparing(TimelinePath::timeline))
-                .orElseThrow();
-        return drafts.stream()
-                .sorted(Comparator.comparing((RestorePlan.Draft draft) ->
-                                !newest.contains(new WalLocation(draft.path().timeline(), draft.end())))
-                        .thenComparing(RestorePlan.Draft::end, Comparator.reverseOrder()))
-                .toList();
+        return all;
     }
 
     /** Whether another repository may do better. It cannot after a bug, or after a mistake in the request. */
@@ -265,61 +259,95 @@ public final class Restore implements AutoCloseable {
                 || (error instanceof TidemarkException known && known.kind() != FailureKind.USAGE);
     }
 
-    /** Completes the first draft that can be completed. The best draft comes first. */
-    private Mono<RestorePlan> firstComplete(
-            RestoreRequest request,
-            List<RestorePlan.Draft> drafts,
-            List<Throwable> failures,
-            @Nullable Unfinished before) {
-        int ofDrafts = failures.size();
-        PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu, files);
-        return Flux.fromIterable(drafts)
-                .transform(inTurn(draft -> completion
-                        .complete(draft, drafts, failures)
-                        .onErrorResume(Restore::mayOtherDoBetter, failed -> {
-                            failures.add(failed);
-                            return Mono.empty();
-                        })))
-                .next()
-                .doOnNext(plan -> {
-                    if (plan.draft() != drafts.get(0)) {
-                        LaggingRepository.requireAsFar(request, plan.draft(), drafts.get(0), failures.get(ofDrafts));
-                    }
-                })
-                .switchIfEmpty(Mono.error(() -> firstOf(failures)));
-    }
-
-    private static Throwable firstOf(List<Throwable> failures) {
+    private static RuntimeException firstOf(List<RuntimeException> failures) {
         if (failures.isEmpty()) {
             return new IllegalStateException("a restore was asked of no repository");
         }
-        Throwable first = failures.get(0);
-        failures.stream().skip(1).forEach(first::addSuppressed);
+        RuntimeException first = failures.get(0);
+        failures.stream().filter(other -> other != first).forEach(first::addSuppressed);
         return first;
     }
 
     /**
-     * Carries out a plan. A restore that was interrupted leaves a marker in the directory, and PostgreSQL does not start there;
-     * the same restore, run again, completes it. After a cancel nothing more is written.
+     * Carries out a plan, and returns when all files are durable. A restore that was interrupted leaves a marker in the directory, and PostgreSQL does not
+     * start there; the same restore, run again, completes it. After an interrupt nothing more is written.
      *
-     * @param offers the repositories that may take over if the plan's own repository fails
+     * <p>If the plan's repository fails in the middle, the others are planned with anew, because each may have other backups and other WAL. Files of the same
+     * backup are written again; files of another backup are removed first. A repository that has failed is not asked again, and {@code restore_command} does
+     * not name it either. If none can take over, this fails with the error of the first one.
+     *
+     * @param offers the repositories that may take over
      * @param anew is called with each plan that takes over, before it is carried out
-     * @return completes when all files are durable. If no other repository can take over, it fails with the error of the first
-     *     one
      */
-    public Mono<Done> run(RestorePlan plan, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
-        List<Offer> all = new ArrayList<>();
-        all.add(new Offer(plan.source().name(), Mono.just(plan.source())));
-        offers.stream()
-                .filter(offer -> !offer.repository().equals(plan.source().name()))
-                .forEach(all::add);
-        return Mono.defer(() -> new RepositoryFailover(this, progress, events, anew).run(plan, offers))
-                .onErrorResume(Restore::isDamage, damage -> otherBackup(plan.request(), all, damage));
+    public Done run(RestorePlan plan, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+        try {
+            return withFailover(plan, offers, new ContinuedProgress(progress), anew);
+        } catch (TidemarkException failure) {
+            List<Offer> all = without(plan, offers);
+            all.add(0, new Offer(plan.source().name(), Mono.just(plan.source())));
+            throw withOtherBackup(failure, plan.request(), all);
+        }
     }
 
-    /** @param before as in {@link #plan(RestoreRequest, List, Unfinished)} */
-    Restoration restoration(RestorePlan plan, @Nullable Unfinished before, Progress progress) {
-        return new Restoration(plan, before, progress, reading, oldKeys, clock, cpu, files);
+    private Done withFailover(RestorePlan first, List<Offer> offers, Progress progress, Consumer<RestorePlan> anew) {
+        List<RuntimeException> failures = new ArrayList<>();
+        List<String> remarks = new ArrayList<>();
+        RestorePlan plan = first;
+        List<Offer> others = offers;
+        Unfinished before = null;
+        while (true) {
+            Restoration restoration = new Restoration(plan, before, progress, reading, oldKeys, clock, cpu, files);
+            try {
+                remarks.addAll(restoration.run());
+                return new Done(plan, remarks);
+            } catch (SourceLost lost) {
+                failures.add(lost.why());
+                others = without(plan, others);
+                before = restoration.unfinished();
+                RestorePlan next =
+                        takeOver(plan, lost.why(), others, before, failures).orElseThrow(() -> firstOf(failures));
+                String through = next.through().orElse("none of the archive");
+                events.report(Event.of(RestoreEvent.TAKEN_OVER)
+                        .with("repository", next.source().name())
+                        .with("instead", plan.source().name())
+                        .with("backup", next.backup())
+                        .with("through", through));
+                remarks.add("repository \"" + plan.source().name() + "\" failed in the middle of the restore ("
+                        + lost.getMessage() + "): restored from \""
+                        + next.source().name() + "\", backup " + next.backup() + ", WAL through " + through);
+                anew.accept(next);
+                plan = next;
+            }
+        }
+    }
+
+    /** Returns the plan of another repository. Empty if none can meet the request; the failure is added then. */
+    private Optional<RestorePlan> takeOver(
+            RestorePlan lost, Throwable why, List<Offer> others, Unfinished before, List<RuntimeException> failures) {
+        if (others.isEmpty()) {
+            return Optional.empty();
+        }
+        events.report(Event.of(RestoreEvent.REPOSITORY_LOST)
+                .with("repository", lost.source().name())
+                .with("why", String.valueOf(why.getMessage())));
+        try {
+            RestorePlan next = plan(lost.request(), others, before.marker());
+            DraftComparison.requireAsFar(lost.request(), next.draft(), lost.draft(), why);
+            return Optional.of(next);
+        } catch (StoreException | TidemarkException | CryptoException failure) {
+            String hint = failure instanceof TidemarkException ours
+                    ? ours.hint().map("; "::concat).orElse("")
+                    : "";
+            events.report(Event.of(RestoreEvent.NOT_TAKEN_OVER).with("why", failure.getMessage() + hint));
+            failures.add(failure);
+            return Optional.empty();
+        }
+    }
+
+    private static List<Offer> without(RestorePlan plan, List<Offer> offers) {
+        List<Offer> others = new ArrayList<>(offers);
+        others.removeIf(offer -> offer.repository().equals(plan.source().name()));
+        return others;
     }
 
     /** Wipes the keys of the cluster that was replaced. The plans of this object cannot be carried out afterwards. */

@@ -47,6 +47,8 @@ public record RestoreRequest(
         List<String> databases,
         Follow follow,
         OldCluster old) {
+    /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
+    public static final Path WAL = Path.of("pg_wal");
 
     /**
      * How the timeline is found if the user names none. The last two have the same meaning as in PostgreSQL's {@code
@@ -124,57 +126,6 @@ public record RestoreRequest(
         }
     }
 
-    /** Without {@code branches}. */
-    public RestoreRequest(
-            Path directory,
-            RecoveryTarget target,
-            Inclusion inclusion,
-            Action action,
-            Lineage lineage,
-            @Nullable TimelineId timeline,
-            @Nullable RecoveryTarget atLeast,
-            @Nullable BackupLabel backup,
-            @Nullable SystemIdentifier system,
-            Map<Path, Path> locations,
-            KeyChoice keys) {
-        this(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, List.of(),
-                keys);
-    }
-
-    /** Into an empty directory, with all databases. */
-    public RestoreRequest(
-            Path directory,
-            RecoveryTarget target,
-            Inclusion inclusion,
-            Action action,
-            Lineage lineage,
-            @Nullable TimelineId timeline,
-            @Nullable RecoveryTarget atLeast,
-            @Nullable BackupLabel backup,
-            @Nullable SystemIdentifier system,
-            Map<Path, Path> locations,
-            List<BranchName> branches,
-            KeyChoice keys) {
-        this(
-                directory,
-                target,
-                inclusion,
-                action,
-                lineage,
-                timeline,
-                atLeast,
-                backup,
-                system,
-                locations,
-                branches,
-                keys,
-                Onto.NOTHING,
-                List.of(),
-                Follow.TARGET,
-                OldCluster.NOTHING_SAID);
-    }
-
     /** Returns a request with the defaults of the command line: a copy of all databases, with all archived WAL. */
     public static RestoreRequest latest(Path directory) {
         return new RestoreRequest(
@@ -189,7 +140,11 @@ public record RestoreRequest(
                 null,
                 Map.of(),
                 List.of(),
-                KeyChoice.ORIGINS);
+                KeyChoice.ORIGINS,
+                Onto.NOTHING,
+                List.of(),
+                Follow.TARGET,
+                OldCluster.NOTHING_SAID);
     }
 
     public RestoreRequest withTarget(RecoveryTarget other) {
@@ -225,30 +180,6 @@ public record RestoreRequest(
                 keys, onto, databases, follow, old);
     }
 
-    public RestoreRequest withBranches(List<BranchName> others) {
-        return new RestoreRequest(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, others,
-                keys, onto, databases, follow, old);
-    }
-
-    public RestoreRequest withKeys(KeyChoice other) {
-        return new RestoreRequest(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                other, onto, databases, follow, old);
-    }
-
-    public RestoreRequest withOnto(Onto other) {
-        return new RestoreRequest(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, other, databases, follow, old);
-    }
-
-    public RestoreRequest withFollow(Follow other) {
-        return new RestoreRequest(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, onto, databases, other, old);
-    }
-
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */
     public boolean mayReplayOldClustersWal() {
         return !old.allows(OldCluster.Consent.WITHOUT_OLD_WAL)
@@ -258,12 +189,6 @@ public record RestoreRequest(
                             case STOPPED_CLUSTER -> lineage == Lineage.SAME_CLUSTER;
                             case RENAMED_CLUSTER -> true;
                         });
-    }
-
-    public RestoreRequest withOld(OldCluster other) {
-        return new RestoreRequest(
-                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, onto, databases, follow, other);
     }
 
     public RestoreRequest withBackup(BackupLabel other) {

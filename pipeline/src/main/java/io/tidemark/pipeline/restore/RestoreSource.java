@@ -6,13 +6,11 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.SegmentDecryption;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,17 +77,6 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
         public Span until(Instant earlier) {
             return new Span(system, backups, lastBackup, from, earlier, missing, newestWal, segmentSize);
         }
-    }
-
-    /**
-     * Returns the period to which one cluster can be restored.
-     *
-     * @param system null for the cluster with the newest backup
-     * @return empty if the repository has nothing of the cluster. Fails as the store does, and if a restore could not decide
-     *     between timelines
-     */
-    public Optional<Span> span(@Nullable SystemIdentifier system) {
-        return SpanSearch.of(this, system).map(SpanSearch::span);
     }
 
     /** Returns the same repository, whose WAL is read with these keys where pg_tde still encrypts it. */

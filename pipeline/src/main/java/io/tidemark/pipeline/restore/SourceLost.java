@@ -5,15 +5,16 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
 
 /**
- * Says that reading from the repository failed, and not writing to the disk. {@link RepositoryFailover} then continues with
- * another repository. Callers of {@link Restore} never see this exception: they get its cause.
+ * Says that reading from the repository failed, and not writing to the disk. {@code Restore.run} then continues with
+ * another repository. Callers of {@code Restore} never see this exception: they get its cause.
  */
 public final class SourceLost extends RuntimeException {
-    private final transient Throwable why;
+    private final RuntimeException why;
 
+    /** @param why one for which {@link #isWhy} holds */
     public SourceLost(Throwable why) {
         super(why.getMessage(), why);
-        this.why = why;
+        this.why = (RuntimeException) why;
     }
 
     /** Returns whether the repository is the reason for an error that came while reading. A bug in Tidemark is not. */
@@ -23,7 +24,7 @@ public final class SourceLost extends RuntimeException {
                 || error instanceof CryptoException;
     }
 
-    Throwable why() {
+    RuntimeException why() {
         return why;
     }
 }

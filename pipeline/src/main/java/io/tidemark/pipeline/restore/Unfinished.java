@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
@@ -19,7 +19,7 @@ import java.nio.file.Path;
  * <p>All of it may be removed: the restore has put its marker into every directory, and before that each directory was empty or
  * held an interrupted restore.
  */
-public record Unfinished(RestoreMarker marker, Places places, ManifestSurvey survey) {
+record Unfinished(RestoreMarker marker, Places places, ManifestSurvey survey) {
     /**
      * Empties the directories of the plan. The marker in the data directory stays for the next plan. Fails if somebody else has
      * made a directory there. Blocks.
@@ -46,6 +46,6 @@ public record Unfinished(RestoreMarker marker, Places places, ManifestSurvey sur
     }
 
     private static SafeDirectory within(Path base) {
-        return new SafeDirectory(base, TargetDirectory.Start.INTERRUPTED);
+        return new SafeDirectory(base, DirectoryState.INTERRUPTED);
     }
 }

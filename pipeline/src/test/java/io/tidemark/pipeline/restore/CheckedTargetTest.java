@@ -313,7 +313,7 @@ final class CheckedTargetTest {
     private RestorePlan inPlace(Path data, RecoveryTarget target) {
         return Running.plan(
                 cluster.repository(),
-                RestoreRequest.latest(data).withTarget(target).withOnto(RestoreRequest.Onto.RENAMED_CLUSTER));
+                Requests.withOnto(RestoreRequest.latest(data).withTarget(target), RestoreRequest.Onto.RENAMED_CLUSTER));
     }
 
     private void assertRefused(RecoveryTarget target, String why, String hint) {
@@ -333,7 +333,7 @@ final class CheckedTargetTest {
     }
 
     private RestoreRequest atLeast(String time) {
-        return new RestoreRequest(
+        return Requests.of(
                 scratch.resolve("data"),
                 new RecoveryTarget.Latest(),
                 Inclusion.INCLUSIVE,

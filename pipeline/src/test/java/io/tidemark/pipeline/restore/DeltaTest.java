@@ -74,7 +74,8 @@ final class DeltaTest {
     }
 
     private static RestoreRequest over(Path directory, Lineage lineage) {
-        return new RestoreRequest(
+        return Requests.withOnto(
+                Requests.of(
                         directory,
                         new RecoveryTarget.Latest(),
                         Inclusion.INCLUSIVE,
@@ -85,9 +86,8 @@ final class DeltaTest {
                         null,
                         null,
                         Map.of(),
-                        List.of(),
-                        KeyChoice.ORIGINS)
-                .withOnto(Onto.STOPPED_CLUSTER);
+                        KeyChoice.ORIGINS),
+                Onto.STOPPED_CLUSTER);
     }
 
     private RestorePlan plan() {
@@ -336,7 +336,8 @@ final class DeltaTest {
         RestoreRequest request = over(target, Lineage.SAME_CLUSTER);
         Running.run(Running.plan(
                 repository,
-                new RestoreRequest(
+                Requests.withOnto(
+                        Requests.of(
                                 target,
                                 request.target(),
                                 request.inclusion(),
@@ -347,9 +348,8 @@ final class DeltaTest {
                                 null,
                                 null,
                                 Map.of(space, space),
-                                List.of(),
-                                KeyChoice.ORIGINS)
-                        .withOnto(Onto.STOPPED_CLUSTER)));
+                                KeyChoice.ORIGINS),
+                        Onto.STOPPED_CLUSTER)));
 
         assertThat(space.resolve(version).resolve("5/8")).hasContent("new");
         assertThat(space.resolve(version).resolve("5/9")).doesNotExist();

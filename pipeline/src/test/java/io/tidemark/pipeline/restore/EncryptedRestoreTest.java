@@ -22,6 +22,9 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.plan.PlanReport;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -256,9 +259,7 @@ final class EncryptedRestoreTest {
                 }
             }
         };
-        assertThatThrownBy(() -> TdeBench.restore(sources)
-                        .run(first, List.of(), meddling, anew -> {})
-                        .block())
+        assertThatThrownBy(() -> TdeBench.restore(sources).run(first, List.of(), meddling, anew -> {}))
                 .isInstanceOf(RefusedForSafety.class);
         Files.delete(control);
 
@@ -424,11 +425,14 @@ final class EncryptedRestoreTest {
 
         RestorePlan plan = bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS);
 
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("4 encrypted relations; replayed WAL encrypted, under a range of its own; key files TDE v4,"
                         + " WEK v2")
                 .contains("principal key \"basic-server-2\"", "for 1663_keys, 5_keys");
-        assertThat(plan.json().getAsJsonObject("tde").toString())
+        assertThat(JsonParser.parseString(Json.of(PlanReport.of(plan)))
+                        .getAsJsonObject()
+                        .getAsJsonObject("tde")
+                        .toString())
                 .contains("\"relations\":4", "\"wal\":\"encrypted\"", "\"available\":true");
     }
 
@@ -448,7 +452,7 @@ final class EncryptedRestoreTest {
 
         RestorePlan plan = bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS);
 
-        assertThat(plan.lines(ZoneOffset.UTC))
+        assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.contains("principal key \"of next year\"")
                         && line.contains("for WAL from 0/4000050 on: CANNOT BE HAD"));
         assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal keys cannot be had from here"));

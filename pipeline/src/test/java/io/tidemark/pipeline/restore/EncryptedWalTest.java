@@ -14,6 +14,7 @@ import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -118,7 +119,7 @@ final class EncryptedWalTest {
         RestorePlan plan = bench.plan(sources, KeyChoice.ORIGINS);
         TdeBench.run(plan, sources);
 
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC))).contains("replayed WAL encrypted");
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC))).contains("replayed WAL encrypted");
         WalKeyFile there = bench.keyFiles().walKeys().orElseThrow();
         assertThat(there.entries()).hasSize(1);
         assertThat(there.entries().get(0).kind()).isEqualTo(WalKeyFile.Kind.ENCRYPTED);
@@ -135,7 +136,7 @@ final class EncryptedWalTest {
                         KeysFailed.class,
                         failed -> assertThat(failed.hint().orElseThrow()).contains("--plain-wal"))
                 .hasMessageContaining(Wal.segment(1, 6).toString());
-        assertThat(String.join("\n", bench.plan(sources, TdeBench.PLAIN_WAL).lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(bench.plan(sources, TdeBench.PLAIN_WAL), ZoneOffset.UTC)))
                 .contains("UNENCRYPTED");
     }
 
@@ -162,7 +163,7 @@ final class EncryptedWalTest {
         assertThat(bench.target().resolve("pg_tde/wal_keys")).hasBinaryContent(before);
         assertThat(Files.readString(bench.target().resolve("postgresql.auto.conf")))
                 .contains("wal_recycle = 'off'\n");
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("UNENCRYPTED", "CANNOT BE HAD from here", "\"basic-server-2\"", "wal_keys");
     }
 

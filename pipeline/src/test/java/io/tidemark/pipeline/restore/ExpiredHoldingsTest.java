@@ -11,6 +11,8 @@ import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.restore.history.SpanSearch;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.sinks.ObjectName;
 import java.nio.file.Path;
@@ -40,11 +42,13 @@ final class ExpiredHoldingsTest {
     void expiredBackup_isLeftOut_untilItsExpiryIsUndone() {
         repository.wal(1, 3, 7);
         mark(1);
-        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(FIRST);
+        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+                .isEqualTo(FIRST);
         assertThat(lines(plan(request()))).contains("backup " + NEW + " has expired", "expire --undo");
 
         decide(1, Verdict.UNDO);
-        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(SECOND);
+        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+                .isEqualTo(SECOND);
         assertThat(lines(plan(request()))).doesNotContain("has expired");
     }
 
@@ -62,7 +66,8 @@ final class ExpiredHoldingsTest {
         mark(1);
         decide(1, Verdict.REMOVE);
 
-        assertThat(repository.source().span(null).orElseThrow().lastBackup()).isEqualTo(FIRST);
+        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+                .isEqualTo(FIRST);
         assertThatThrownBy(() -> plan(of(NEW))).hasMessageContaining("has no backup " + NEW);
     }
 
@@ -90,7 +95,7 @@ final class ExpiredHoldingsTest {
 
     private static RestoreRequest of(BackupLabel backup) {
         RestoreRequest latest = request();
-        return new RestoreRequest(
+        return Requests.of(
                 latest.directory(),
                 latest.target(),
                 latest.inclusion(),
@@ -101,7 +106,6 @@ final class ExpiredHoldingsTest {
                 backup,
                 null,
                 Map.of(),
-                List.of(),
                 latest.keys());
     }
 
@@ -110,7 +114,7 @@ final class ExpiredHoldingsTest {
     }
 
     private static String lines(RestorePlan plan) {
-        return String.join("\n", plan.lines(ZoneOffset.UTC));
+        return String.join("\n", PlanText.lines(plan, ZoneOffset.UTC));
     }
 
     private void mark(int round) {

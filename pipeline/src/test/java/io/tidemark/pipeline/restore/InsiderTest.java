@@ -13,7 +13,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
@@ -351,7 +351,7 @@ final class InsiderTest {
     void directory_thatBecomesALinkWhileFilesAreWritten_isNotFollowed() throws IOException {
         Files.createDirectory(target);
         Files.createSymbolicLink(target.resolve("base"), outside);
-        SafeDirectory directory = new SafeDirectory(target, TargetDirectory.Start.INTERRUPTED);
+        SafeDirectory directory = new SafeDirectory(target, DirectoryState.INTERRUPTED);
 
         assertThatThrownBy(() -> directory.write(FilePath.of("base/x"), new byte[1]))
                 .isInstanceOf(IOException.class);

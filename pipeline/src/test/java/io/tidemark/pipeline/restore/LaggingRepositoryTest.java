@@ -84,17 +84,14 @@ final class LaggingRepositoryTest {
                 new Restore.Offer("oslo", Requirement.OPTIONAL, Mono.just(oslo.source("oslo", oslo.store())));
         RestoreRequest latest = RestoreRequest.latest(scratch.resolve("data"));
 
-        assertThatThrownBy(() ->
-                        Running.restore().plan(latest, List.of(away, optional)).block())
+        assertThatThrownBy(() -> Running.restore().plan(latest, List.of(away, optional)))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("may not have the last commits")
                 .hasMessageContaining("no route");
-        assertThat(Running.restore().plan(latest, List.of(optional)).block())
+        assertThat(Running.restore().plan(latest, List.of(optional)))
                 .as("as with --repository oslo")
                 .isNotNull();
-        assertThat(Running.restore()
-                        .plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional))
-                        .block())
+        assertThat(Running.restore().plan(latest.withTarget(new RecoveryTarget.Immediate()), List.of(away, optional)))
                 .isNotNull();
     }
 }

@@ -56,7 +56,7 @@ final class OldDirectoryTest {
     }
 
     private RestoreRequest request() {
-        return PresentCluster.sameCluster(data, Map.of()).withOnto(onto);
+        return Requests.withOnto(PresentCluster.sameCluster(data, Map.of()), onto);
     }
 
     private void restore(RestoreRequest request) {
@@ -127,7 +127,7 @@ final class OldDirectoryTest {
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("another container");
         assertThat(data.resolve("postmaster.pid")).exists();
-        restore(request().withOld(new OldCluster(null, Set.of(OldCluster.Consent.ASSUME_STOPPED))));
+        restore(Requests.withOld(request(), new OldCluster(null, Set.of(OldCluster.Consent.ASSUME_STOPPED))));
 
         assertThat(data.resolve("recovery.signal")).exists();
     }

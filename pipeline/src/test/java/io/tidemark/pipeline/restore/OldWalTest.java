@@ -9,6 +9,7 @@ import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.restore.RestoreRequest.Onto;
+import io.tidemark.pipeline.restore.directory.OldWalCheck;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.wal.MadeWal;
@@ -94,7 +95,7 @@ final class OldWalTest {
         cluster.repository().history(2, "1\t0/1000F0\ta trial\n");
 
         assertRefused(request(), "00000002.history' differs");
-        Running.run(plan(request().withOld(WITHOUT).withTimeline(Wal.timeline(1))));
+        Running.run(plan(Requests.withOld(request(), WITHOUT).withTimeline(Wal.timeline(1))));
 
         assertThat(data.resolve("pg_wal/00000002.history")).doesNotExist();
         assertThat(everywhere()).contains("00000002.history", "000000020000000000000002");
@@ -169,7 +170,7 @@ final class OldWalTest {
         }
 
         assertRefused(request(), "the server was set back");
-        Running.run(plan(request().withOld(WITHOUT)));
+        Running.run(plan(Requests.withOld(request(), WITHOUT)));
 
         assertThat(everywhere()).contains(SECOND);
     }
@@ -225,7 +226,7 @@ final class OldWalTest {
         Files.createSymbolicLink(data.resolve("pg_wal"), scratch.resolve("disk"));
 
         assertRefused(request(), "the last commits may be only on that disk");
-        Running.run(plan(request().withOld(WITHOUT)));
+        Running.run(plan(Requests.withOld(request(), WITHOUT)));
 
         assertThat(data.resolve("pg_wal/archive_status")).isDirectory();
     }
@@ -254,7 +255,7 @@ final class OldWalTest {
         ScratchDirectory.delete(data);
         Path copy = scratch.resolve("copy");
 
-        Running.run(plan(RestoreRequest.latest(copy).withOld(new OldCluster(disk, Set.of()))));
+        Running.run(plan(Requests.withOld(RestoreRequest.latest(copy), new OldCluster(disk, Set.of()))));
         Running.run(plan(request(Map.of(Path.of("pg_wal"), disk))));
 
         assertThat(copy.resolve("pg_wal").resolve(SECOND)).hasSameBinaryContentAs(disk.resolve(SECOND));
@@ -267,7 +268,7 @@ final class OldWalTest {
         leave(1);
         Path empty = Files.createDirectory(scratch.resolve("not mounted"));
 
-        assertRefused(request().withOld(new OldCluster(empty, Set.of())), "has no WAL of the cluster");
+        assertRefused(Requests.withOld(request(), new OldCluster(empty, Set.of())), "has no WAL of the cluster");
     }
 
     @Test
@@ -297,7 +298,9 @@ final class OldWalTest {
         wal.dropTable(701, TWO.plusSeconds(20), 5, 16430, 16430);
         leave(1);
 
-        assertThatThrownBy(() -> plan(request()).requireNoLaterDrop().block()).hasMessageContaining("transaction 701");
+        assertThatThrownBy(() -> OldWalCheck.requireNoLaterDrop(
+                        plan(request()).draft().system().unarchived()))
+                .hasMessageContaining("transaction 701");
     }
 
     /** Begins timeline 2 with the second segment, and archives nothing of it. */
@@ -327,7 +330,7 @@ final class OldWalTest {
     }
 
     private RestoreRequest request(Map<Path, Path> locations) {
-        return PresentCluster.sameCluster(data, locations).withOnto(onto);
+        return Requests.withOnto(PresentCluster.sameCluster(data, locations), onto);
     }
 
     private RestorePlan plan(RestoreRequest request) {

@@ -70,7 +70,8 @@ final class ParallelTimelinesTest {
                     .hasMessageContaining("timelines 1 and 2 were in use at the same time");
         }
         assertThat(timeline(latest().withTimeline(Wal.timeline(1)))).isEqualTo(1);
-        assertThat(timeline(latest().withFollow(RestoreRequest.Follow.LATEST))).isEqualTo(2);
+        assertThat(timeline(Requests.withFollow(latest(), RestoreRequest.Follow.LATEST)))
+                .isEqualTo(2);
         assertThat(timeline(latest().withTarget(new RecoveryTarget.Time(BEGUN.minusSeconds(1)))))
                 .isEqualTo(1);
     }

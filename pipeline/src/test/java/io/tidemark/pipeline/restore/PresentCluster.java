@@ -71,7 +71,7 @@ public final class PresentCluster {
 
     /** Returns the request to restore everything into this directory, for a server that takes the origin's place. */
     public static RestoreRequest sameCluster(Path data, Map<Path, Path> locations) {
-        return new RestoreRequest(
+        return Requests.of(
                 data,
                 new RecoveryTarget.Latest(),
                 RestoreRequest.Inclusion.INCLUSIVE,

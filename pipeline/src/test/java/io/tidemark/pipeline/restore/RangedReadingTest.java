@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.restore.files.ChunkRun;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ForwardingStore;
@@ -18,13 +19,13 @@ import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -50,7 +51,7 @@ final class RangedReadingTest {
     /** The file has twelve chunks of 1 MiB. They cannot be compressed, so each takes a little more than 1 MiB. */
     @ParameterizedTest
     @CsvSource({"4, 3, 4", "4, 1, 4", "64, 8, 1", "1, 5, 12"})
-    void largeFile_isReadInRangesOfTheSizeSoManyAtOnce(int rangeMib, int parallel, int ranges) {
+    void largeFile_isReadInRangesOfTheSizeSoManyAtOnce(int rangeMib, int parallel, int ranges) throws Exception {
         byte[] content = RandomContent.random(12 * MIB, 5);
         TestBackup.ofDirectory(HEADER).file("base/5/1", content).store(repository);
         repository.wal(1, 3, 4);
@@ -65,7 +66,7 @@ final class RangedReadingTest {
         slow[0] = true;
         long longest = rangeMib == 1 ? MIB + 4096 : (long) rangeMib * MIB;
 
-        run(plan, new Restore.Reading((long) rangeMib * MIB, parallel));
+        run(plan, new RangeReading((long) rangeMib * MIB, parallel));
 
         List<String> ofPack = store.taken().stream()
                 .filter(request -> request.contains("/pack/"))
@@ -107,21 +108,27 @@ final class RangedReadingTest {
 
     @Test
     void reading_keepsWithinTheMemory() {
-        assertThat(Restore.Reading.within(256L * MIB, 8L * MIB, 8)).isEqualTo(new Restore.Reading(8L * MIB, 8));
-        assertThat(Restore.Reading.within(64L * MIB, 8L * MIB, 8)).isEqualTo(new Restore.Reading(8L * MIB, 3));
-        assertThat(Restore.Reading.within(16L * MIB, 64L * MIB, 8)).isEqualTo(new Restore.Reading(4L * MIB, 1));
+        assertThat(RangeReading.within(256L * MIB, 8L * MIB, 8)).isEqualTo(new RangeReading(8L * MIB, 8));
+        assertThat(RangeReading.within(64L * MIB, 8L * MIB, 8)).isEqualTo(new RangeReading(8L * MIB, 3));
+        assertThat(RangeReading.within(16L * MIB, 64L * MIB, 8)).isEqualTo(new RangeReading(4L * MIB, 1));
     }
 
-    private void run(RestorePlan plan, Restore.Reading reading) {
-        boolean[] done = new boolean[1];
-        Disposable running = Running.restore(reading, EventLog.silent())
-                .run(plan, List.of(), Progress.silent(), anew -> {})
-                .doOnSuccess(result -> done[0] = true)
-                .subscribe();
-        for (int seconds = 0; !running.isDisposed() && seconds < 1000; seconds++) {
-            clock.advanceTimeBy(Duration.ofSeconds(1));
+    /** Lets a second pass whenever the restore waits, so that all requests which it can send at once are under way. */
+    private void run(RestorePlan plan, RangeReading reading) throws Exception {
+        FutureTask<Restore.Done> restore = new FutureTask<>(
+                () -> Running.restore(reading, EventLog.silent()).run(plan, List.of(), Progress.silent(), anew -> {}));
+        Thread thread = new Thread(restore);
+        thread.setDaemon(true);
+        thread.start();
+        long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!restore.isDone() && end - System.nanoTime() > 0) {
+            if (thread.getState() == Thread.State.TIMED_WAITING) {
+                clock.advanceTimeBy(Duration.ofSeconds(1));
+            }
+            thread.join(1);
         }
-        assertThat(done[0]).as("done").isTrue();
+        assertThat(restore.isDone()).as("done").isTrue();
+        assertThat(restore.get().plan()).isSameAs(plan);
     }
 
     /** Counts how many ranges of packs are read at the same time, without the headers of the packs. */

@@ -160,7 +160,7 @@ final class RecoveryTargetTest {
     }
 
     private static RestoreRequest request(RecoveryTarget target, Inclusion inclusion, Lineage lineage) {
-        return new RestoreRequest(
+        return Requests.of(
                 DIRECTORY,
                 target,
                 inclusion,

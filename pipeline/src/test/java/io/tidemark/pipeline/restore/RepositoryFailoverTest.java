@@ -233,8 +233,7 @@ final class RepositoryFailoverTest {
                                 new Obstacle(base.resolve("5/9")),
                                 anew -> {
                                     throw new AssertionError("taken over");
-                                })
-                        .block())
+                                }))
                 .hasMessageContaining("cannot write 'base/5/9'");
     }
 
@@ -255,8 +254,7 @@ final class RepositoryFailoverTest {
         Path mine = target.resolve("base/mine");
 
         assertThatThrownBy(() -> Running.restore()
-                        .run(plan, Running.offers(dying, other), Progress.silent(), anew -> make(mine))
-                        .block())
+                        .run(plan, Running.offers(dying, other), Progress.silent(), anew -> make(mine)))
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("somebody else");
         assertThat(mine).isDirectory();

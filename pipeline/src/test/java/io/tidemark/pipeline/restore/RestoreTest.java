@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -11,10 +12,13 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.RestoreRequest.Action;
 import io.tidemark.pipeline.restore.RestoreRequest.Inclusion;
 import io.tidemark.pipeline.restore.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
+import io.tidemark.pipeline.restore.plan.PlanReport;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
@@ -64,11 +68,15 @@ final class RestoreTest {
 
         RestorePlan plan = plan(RestoreRequest.latest(target));
 
-        assertThat(String.join("\n", plan.lines(java.time.ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, java.time.ZoneOffset.UTC)))
                 .contains("20261127T020000Z-0a1b2c", "3 segments from 000000010000000000000003")
                 .contains("through segment 000000010000000000000005", "last commit ")
                 .contains("archive-get --repository local --through 000000010000000000000005 %f");
-        assertThat(plan.json().getAsJsonObject("wal").get("through").getAsString())
+        assertThat(JsonParser.parseString(Json.of(PlanReport.of(plan)))
+                        .getAsJsonObject()
+                        .getAsJsonObject("wal")
+                        .get("through")
+                        .getAsString())
                 .isEqualTo("000000010000000000000005");
         assertThat(plan.through()).contains("000000010000000000000005");
         assertThat(target).doesNotExist();
@@ -491,7 +499,7 @@ final class RestoreTest {
 
     private RestoreRequest atLeast(String lsn) {
         RestoreRequest latest = RestoreRequest.latest(target);
-        return new RestoreRequest(
+        return Requests.of(
                 target,
                 latest.target(),
                 Inclusion.INCLUSIVE,
@@ -506,7 +514,7 @@ final class RestoreTest {
     }
 
     private RestoreRequest backup(Header header) {
-        return new RestoreRequest(
+        return Requests.of(
                 target,
                 new RecoveryTarget.Latest(),
                 Inclusion.INCLUSIVE,

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.branch.BranchName;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,8 +73,9 @@ final class RivalBranchesTest {
     }
 
     private RestoreRequest latest(String... branches) {
-        return RestoreRequest.latest(target)
-                .withBranches(List.of(branches).stream().map(BranchName::parse).toList());
+        return Requests.withBranches(
+                RestoreRequest.latest(target),
+                List.of(branches).stream().map(BranchName::parse).toList());
     }
 
     private RestorePlan plan(RestoreRequest request) {
@@ -135,7 +137,7 @@ final class RivalBranchesTest {
         Running.run(plan);
 
         assertThat(plan.through()).contains("000000010000000000000004");
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("branch      " + wal.second().name(3), "reaches     0/500000");
         ChosenBranch written = ChosenBranch.in(target);
         assertThat(written.sha256Of(FORK)).contains(wal.second().sha256(3));
@@ -254,7 +256,7 @@ final class RivalBranchesTest {
         RestorePlan plan = plan(latest());
         assertThat(plan.draft().branch().chosen().sha256Of("000000010000000000000005"))
                 .contains(wal.second().sha256(5));
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("recovery_target_lsn = '" + wal.promotedAt() + "'");
     }
 

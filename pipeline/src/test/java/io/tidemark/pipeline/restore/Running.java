@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore;
 
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -40,14 +41,14 @@ public final class Running {
     }
 
     private static Restore restore(EventLog events) {
-        return restore(new Restore.Reading(8 << 20, 8), events);
+        return restore(new RangeReading(8 << 20, 8), events);
     }
 
-    static Restore restore(Restore.Reading reading, EventLog events) {
+    static Restore restore(RangeReading reading, EventLog events) {
         return restore(reading, events, NO_KEYS);
     }
 
-    static Restore restore(Restore.Reading reading, EventLog events, KeySources keys) {
+    static Restore restore(RangeReading reading, EventLog events, KeySources keys) {
         return new Restore(
                 CLOCK,
                 Schedulers.immediate(),
@@ -63,11 +64,7 @@ public final class Running {
     }
 
     public static RestorePlan plan(RestoreRequest request, RestoreSource... sources) {
-        RestorePlan plan = restore().plan(request, offers(sources)).block();
-        if (plan == null) {
-            throw new AssertionError("no plan");
-        }
-        return plan;
+        return restore().plan(request, offers(sources));
     }
 
     static List<Restore.Offer> offers(RestoreSource... sources) {
@@ -85,11 +82,6 @@ public final class Running {
     }
 
     public static Restore.Done run(RestorePlan plan, List<Restore.Offer> offers, EventLog events) {
-        Restore.Done done =
-                restore(events).run(plan, offers, Progress.silent(), anew -> {}).block();
-        if (done == null) {
-            throw new AssertionError("not done");
-        }
-        return done;
+        return restore(events).run(plan, offers, Progress.silent(), anew -> {});
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -133,7 +134,7 @@ final class ScatteredKeysTest {
         TdeBench.run(plan, sources);
 
         bench.assertRelations(origin);
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("\"basic-default-2\" of own (database 5), for 5_keys");
         own.forEach((name, content) ->
                 assertThat(bench.keyFiles().content(name)).as(name).contains(ByteBuffer.wrap(content)));
@@ -172,7 +173,7 @@ final class ScatteredKeysTest {
 
         assertThat(bench.plan(sources, request).settings())
                 .noneMatch(setting -> setting.name().equals("archive_mode"));
-        RestorePlan plan = bench.plan(sources, request.withKeys(TdeBench.OTHER));
+        RestorePlan plan = bench.plan(sources, Requests.withKeys(request, TdeBench.OTHER));
         TdeBench.run(plan, sources);
 
         assertThat(Files.readString(bench.target().resolve("postgresql.auto.conf")))
@@ -181,7 +182,7 @@ final class ScatteredKeysTest {
     }
 
     private RestoreRequest inTheOriginsPlace() {
-        return new RestoreRequest(
+        return Requests.of(
                 bench.target(),
                 new RecoveryTarget.Latest(),
                 RestoreRequest.Inclusion.INCLUSIVE,

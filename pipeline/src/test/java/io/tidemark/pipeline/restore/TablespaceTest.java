@@ -12,6 +12,7 @@ import io.tidemark.pipeline.restore.RestoreRequest.Action;
 import io.tidemark.pipeline.restore.RestoreRequest.Inclusion;
 import io.tidemark.pipeline.restore.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
@@ -162,7 +163,7 @@ final class TablespaceTest {
 
         assertThat(RestoredTablespaces.read(target))
                 .contains(new RestoredTablespaces(RestoredTablespaces.Location.INSIDE, new TimelineId(1)));
-        assertThat(plan.lines(ZoneOffset.UTC))
+        assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.startsWith("note") && line.contains("come to lie in the copy's pg_tblspc"))
                 .anyMatch(line -> line.startsWith("note") && line.contains("starts no logical subscription"));
     }
@@ -261,7 +262,7 @@ final class TablespaceTest {
     }
 
     private RestoreRequest mapped(Map<Path, Path> locations) {
-        return new RestoreRequest(
+        return Requests.of(
                 target,
                 new RecoveryTarget.Latest(),
                 Inclusion.INCLUSIVE,

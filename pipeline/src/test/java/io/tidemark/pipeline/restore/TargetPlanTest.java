@@ -59,7 +59,7 @@ final class TargetPlanTest {
         RestoreRequest late = RestoreRequest.latest(scratch.resolve("data"))
                 .withTarget(new RecoveryTarget.Time(TestRepository.ARCHIVED.plusSeconds(60)));
 
-        RestoreRequest old = late.withFollow(RestoreRequest.Follow.CURRENT);
+        RestoreRequest old = Requests.withFollow(late, RestoreRequest.Follow.CURRENT);
 
         assertThatThrownBy(() -> Running.plan(repository, old))
                 .isInstanceOf(RefusedForSafety.class)
@@ -86,7 +86,7 @@ final class TargetPlanTest {
         repository.wal(1, 3, 5);
         return Running.plan(
                 repository,
-                new RestoreRequest(
+                Requests.of(
                         scratch.resolve("data"),
                         new RecoveryTarget.Position(Lsn.parse("0/4000000")),
                         Inclusion.EXCLUSIVE,

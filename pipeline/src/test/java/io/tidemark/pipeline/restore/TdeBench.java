@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -78,23 +79,19 @@ public final class TdeBench implements AutoCloseable {
     }
 
     static Restore restore(KeySources sources) {
-        return Running.restore(new Restore.Reading(8 << 20, 8), EventLog.silent(), sources);
+        return Running.restore(new RangeReading(8 << 20, 8), EventLog.silent(), sources);
     }
 
     public RestorePlan plan(KeySources sources, KeyChoice choice) {
-        return plan(sources, RestoreRequest.latest(target).withKeys(choice));
+        return plan(sources, Requests.withKeys(RestoreRequest.latest(target), choice));
     }
 
     public RestorePlan plan(KeySources sources, RestoreRequest request) {
-        return requireNonNull(restore(sources)
-                .plan(request, Running.offers(repository.source()))
-                .block());
+        return requireNonNull(restore(sources).plan(request, Running.offers(repository.source())));
     }
 
     static Restore.Done run(RestorePlan plan, KeySources sources) {
-        return requireNonNull(restore(sources)
-                .run(plan, List.of(), Progress.silent(), anew -> {})
-                .block());
+        return requireNonNull(restore(sources).run(plan, List.of(), Progress.silent(), anew -> {}));
     }
 
     Restore.Done restored(KeySources sources, KeyChoice choice) {

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.time.Duration;
@@ -75,11 +76,11 @@ public record RecoveryProbe(
      * runs while segments are stored may show a new segment without an older one. Only a gap in both listings is real.
      */
     private static @Nullable Span span(RestoreSource source, @Nullable SystemIdentifier known) {
-        Span first = source.span(known).orElse(null);
+        Span first = SpanSearch.spanOf(source, known).orElse(null);
         if (first == null || first.gaps() == 0) {
             return first;
         }
-        return source.span(known)
+        return SpanSearch.spanOf(source, known)
                 .map(again ->
                         again.missing().stream().anyMatch(first.missing()::contains) ? again : again.withoutGaps())
                 .orElse(null);

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.restore;
 
+import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
@@ -62,6 +63,6 @@ final class OldClusterOptions {
             consents.add(OldCluster.Consent.EMPTY_OTHER_DATABASES);
         }
         return new OldCluster(
-                walFrom == null ? null : RestoreOptions.path("--wal-from", workingDirectory, walFrom), consents);
+                walFrom == null ? null : OptionText.path("--wal-from", workingDirectory, walFrom), consents);
     }
 }

@@ -1,26 +1,30 @@
 package io.tidemark.pipeline.cli.restore;
 
-import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.cli.command.CarriedConfiguration;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ProgressLine;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.RootExpectation;
 import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.directory.OldWalCheck;
+import io.tidemark.pipeline.restore.plan.PlanReport;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.server.StartCommand;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -32,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import reactor.core.publisher.Mono;
 
 /** The command {@code restore}: prints the plan, and then makes a data directory in which PostgreSQL can start. */
 @Command(
@@ -86,77 +89,90 @@ public final class RestoreCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(work(context));
-    }
-
-    private Mono<ExitCode> work(CommandContext context) {
-        return Mono.defer(() -> restored(context));
-    }
-
-    private Mono<ExitCode> restored(CommandContext context) {
-        ClusterSettings cluster = context.cluster();
-        RestoreRequest directory = asked.request(
+        RestoreRequest request = asked.request(
                 context.workingDirectory(),
                 new TimeReader(context.clock().withZone(ZoneId.systemDefault())),
-                cluster.dataDirectory());
-        RestoreOperation.Request request = new RestoreOperation.Request(
-                directory,
-                repositories,
-                root == null ? null : expectation(root),
-                context.installation().launcher().toAbsolutePath(),
-                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory()));
-        RestoreOperation operation = new RestoreOperation(context, cluster);
+                context.cluster().dataDirectory());
+        RootExpectation expected = root == null ? null : expectation(root);
+        List<String> configuration =
+                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         UndoneStatement statement = asked.before();
-        if (statement == null) {
-            return restored(context, operation, request, null).thenReturn(ExitCode.DONE);
+        try (RestoreOperation operation = new RestoreOperation(context, repositories, expected, configuration)) {
+            TurningPoint point = statement == null ? null : operation.turningPoint(request, statement);
+            RestorePlan plan = operation.plan(point == null ? request : point.target(request));
+            // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
+            if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
+                plan.draft().stop().requireValidDatabases();
+            }
+            TurningPointText before = point == null ? null : new TurningPointText(point);
+            if (before != null) {
+                OldWalCheck.requireNoLaterDrop(plan.draft().system().unarchived());
+            }
+            if (!dryRun) {
+                announce(context, plan, before);
+                carryOut(context, operation, plan, before);
+            } else if (json) {
+                context.console()
+                        .out()
+                        .println(Json.of(new Result(
+                                PlanReport.of(plan), report(before), /* executed= */ false, null, null, null)));
+            } else {
+                print(plan, before, context.console().out());
+            }
         }
-        return operation
-                .turningPoint(request, statement)
-                .flatMap(point -> restored(
-                        context, operation, request.with(point.target(directory)), new TurningPointText(point)))
-                .thenReturn(ExitCode.DONE);
+        return ExitCode.DONE;
     }
 
-    /** @param before the dropped or truncated object that {@code --before} found; null without {@code --before} */
-    private Mono<Void> restored(
-            CommandContext context,
-            RestoreOperation operation,
-            RestoreOperation.Request request,
-            @Nullable TurningPointText before) {
-        return operation.opened(
-                request,
-                restore -> restore.plan()
-                        .doOnNext(this::requireValidDatabases)
-                        .delayUntil(plan -> before == null
-                                ? Mono.empty()
-                                : plan.requireNoLaterDrop().subscribeOn(context.files()))
-                        .flatMap(plan -> dryRun
-                                ? Mono.<Void>fromRunnable(() -> show(context, plan, before))
-                                : confirmed(context, plan, before).then(carryOut(context, restore, plan, before))));
+    /** What {@code --json} prints. The last three are there only after a restore was carried out. */
+    record Result(
+            @Json.Inline PlanReport plan,
+            @Json.IfPresent TurningPointText.@Nullable Report before,
+            boolean executed,
+            @Json.IfPresent @Nullable String start,
+            @Json.IfPresent @Nullable Double seconds,
+            @Json.IfPresent @Nullable List<String> remarks) {}
+
+    private static TurningPointText.@Nullable Report report(@Nullable TurningPointText before) {
+        return before == null ? null : before.report();
     }
 
-    /** At the end of the WAL, the origin itself has the invalid database, and the plan only notes it. */
-    private void requireValidDatabases(RestorePlan plan) {
-        if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
-            plan.draft().stop().requireValidDatabases();
-        }
-    }
-
-    /**
-     * Asks before the restore begins, if {@code --before} chose the target: with {@code --in-place} all later transactions are
-     * lost.
-     */
-    private Mono<Void> confirmed(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
-        if (before == null || yes) {
-            return Mono.empty();
-        }
-        return Mono.defer(() -> {
+    /** Prints the plan. Asks before the restore begins, if {@code --before} chose the target: with {@code --in-place} all later transactions are lost. */
+    private void announce(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
+        if (before != null && !yes) {
             PrintStream err = context.console().err();
-            lines(plan, err);
+            print(plan, null, err);
             // printed last, because the question is about these lines
             before.lines(ZoneId.systemDefault()).forEach(line -> err.println(Printable.of(line)));
-            return Confirmation.at(context).ask("restore --before");
-        });
+            awaitDone(Confirmation.at(context).ask("restore --before"));
+        } else if (!json) {
+            print(plan, before, context.console().report(Weight.GOOD));
+        }
+    }
+
+    private void carryOut(
+            CommandContext context, RestoreOperation operation, RestorePlan plan, @Nullable TurningPointText before) {
+        ProgressLine progress = new ProgressLine("restore", context.console(), context.clock(), context.cpu());
+        Instant begun = context.clock().instant();
+        Restore.Done done = progress.shownDuring(() -> operation.run(plan, progress, anew -> {
+            if (!json) {
+                context.console().erase();
+                context.console().report(Weight.GOOD).println();
+                print(anew, null, context.console().report(Weight.GOOD));
+            }
+        }));
+        showResult(
+                context,
+                done.plan(),
+                before,
+                Duration.between(begun, context.clock().instant()),
+                done.remarks());
+    }
+
+    private static void print(RestorePlan plan, @Nullable TurningPointText before, PrintStream out) {
+        if (before != null) {
+            before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
+        }
+        PlanText.lines(plan, ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
     }
 
     private static RootExpectation expectation(String root) {
@@ -167,65 +183,6 @@ public final class RestoreCommand implements Verb {
         }
     }
 
-    private Mono<Void> carryOut(
-            CommandContext context,
-            RestoreOperation.Ready restore,
-            RestorePlan plan,
-            @Nullable TurningPointText before) {
-        ProgressLine progress = new ProgressLine("restore", context.console(), context.clock(), context.cpu());
-        if (!json && (before == null || yes)) {
-            lines(plan, before, context.console().report(Weight.GOOD));
-        }
-        return Mono.defer(() -> {
-            Instant begun = context.clock().instant();
-            return progress.shownDuring(restore.run(plan, progress, anew -> showNewPlan(context, anew)))
-                    .doOnNext(done -> showResult(
-                            context,
-                            done.plan(),
-                            before,
-                            Duration.between(begun, context.clock().instant()),
-                            done.remarks()))
-                    .then();
-        });
-    }
-
-    private void showNewPlan(CommandContext context, RestorePlan plan) {
-        if (!json) {
-            context.console().erase();
-            context.console().report(Weight.GOOD).println();
-            lines(plan, context.console().report(Weight.GOOD));
-        }
-    }
-
-    private void show(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
-        if (json) {
-            JsonObject object = json(plan, before);
-            object.addProperty("executed", false);
-            context.console().out().println(object);
-            return;
-        }
-        lines(plan, before, context.console().out());
-    }
-
-    private static JsonObject json(RestorePlan plan, @Nullable TurningPointText before) {
-        JsonObject object = plan.json();
-        if (before != null) {
-            object.add("before", before.json());
-        }
-        return object;
-    }
-
-    private static void lines(RestorePlan plan, @Nullable TurningPointText before, PrintStream out) {
-        if (before != null) {
-            before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
-        }
-        lines(plan, out);
-    }
-
-    private static void lines(RestorePlan plan, PrintStream out) {
-        plan.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
-    }
-
     private void showResult(
             CommandContext context,
             RestorePlan plan,
@@ -233,14 +190,15 @@ public final class RestoreCommand implements Verb {
             Duration took,
             List<String> remarks) {
         if (json) {
-            JsonObject object = json(plan, before);
-            object.addProperty("executed", true);
-            object.addProperty("start", startCommand(plan));
-            object.addProperty("seconds", took.toMillis() / 1000.0);
-            JsonArray lines = new JsonArray();
-            remarks.forEach(lines::add);
-            object.add("remarks", lines);
-            context.console().out().println(object);
+            context.console()
+                    .out()
+                    .println(Json.of(new Result(
+                            PlanReport.of(plan),
+                            report(before),
+                            /* executed= */ true,
+                            startCommand(plan),
+                            took.toMillis() / 1000.0,
+                            remarks)));
             return;
         }
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
@@ -256,6 +214,7 @@ public final class RestoreCommand implements Verb {
 
     /** Debian's own commands use the same variable to find the configuration of clusters. */
     private static String startCommand(RestorePlan plan) {
-        return plan.startCommand(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")));
+        return new StartCommand(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")))
+                .of(plan);
     }
 }

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.branch.BranchName;
 import io.tidemark.pipeline.restore.time.TimeReader;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -221,7 +220,7 @@ final class RestoreOptions {
 
     private Path directory(Path workingDirectory, @Nullable Path configured) {
         if (to != null) {
-            return path("--to", workingDirectory, to);
+            return OptionText.path("--to", workingDirectory, to);
         }
         if (!inPlace) {
             throw new UsageError(
@@ -306,20 +305,14 @@ final class RestoreOptions {
                 throw new UsageError("--tablespace-map '" + mapping + "', expected OLD=NEW");
             }
             String named = mapping.substring(0, equals);
-            Path old = named.equals("pg_wal") ? Path.of(named) : path("--tablespace-map", workingDirectory, named);
-            Path now = path("--tablespace-map", workingDirectory, mapping.substring(equals + 1));
+            Path old = named.equals("pg_wal")
+                    ? Path.of(named)
+                    : OptionText.path("--tablespace-map", workingDirectory, named);
+            Path now = OptionText.path("--tablespace-map", workingDirectory, mapping.substring(equals + 1));
             if (locations.put(old, now) != null) {
                 throw new UsageError("--tablespace-map names '" + old + "' twice");
             }
         }
         return locations;
-    }
-
-    static Path path(String option, Path workingDirectory, String text) {
-        try {
-            return workingDirectory.resolve(text).normalize();
-        } catch (InvalidPathException e) {
-            throw new UsageError(option + " '" + text + "' is no path: " + e.getReason(), e);
-        }
     }
 }

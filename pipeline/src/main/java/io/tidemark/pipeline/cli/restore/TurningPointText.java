@@ -1,14 +1,10 @@
 package io.tidemark.pipeline.cli.restore;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -65,42 +61,44 @@ final class TurningPointText {
                 + (time == null ? "" : " at " + TargetTime.print(time, here));
     }
 
-    JsonObject json() {
-        JsonObject json = json(point.removed());
-        json.addProperty("position", point.position().toString());
-        json.addProperty("repository", point.repository());
-        json.addProperty("laterTransactions", point.later());
-        json.add("laterUntil", time(point.laterUntil()));
-        JsonArray others = new JsonArray();
-        for (TurningPoint.Other other : point.others()) {
-            JsonObject one = json(other.removed());
-            one.addProperty("position", other.position().toString());
-            others.add(one);
-        }
-        json.add("earlier", others);
-        return json;
+    /** The same as {@code --json} prints it. */
+    record Report(
+            @Json.Inline Removal removal,
+            String repository,
+            long laterTransactions,
+            @Nullable Instant laterUntil,
+            List<Removal> earlier) {}
+
+    record Removal(
+            Lsn lsn,
+            long xid,
+            @Nullable Instant time,
+            @Nullable String database,
+            List<Removed> objects,
+            Lsn position) {}
+
+    record Removed(
+            RemovedObject.How what,
+            long oid,
+            @Nullable String schema,
+            @Nullable String name) {}
+
+    Report report() {
+        List<Removal> earlier = point.others().stream()
+                .map(other -> removal(other.removed(), other.position()))
+                .toList();
+        return new Report(
+                removal(point.removed(), point.position()),
+                point.repository(),
+                point.later(),
+                point.laterUntil(),
+                earlier);
     }
 
-    private static JsonObject json(RemovedObjects removed) {
-        JsonObject json = new JsonObject();
-        json.addProperty("lsn", removed.lsn().toString());
-        json.addProperty("xid", removed.xid());
-        json.add("time", time(removed.time()));
-        json.addProperty("database", removed.databaseName());
-        JsonArray objects = new JsonArray();
-        removed.objects().forEach(object -> {
-            JsonObject one = new JsonObject();
-            one.addProperty("what", object.how().toString());
-            one.addProperty("oid", object.oid());
-            one.addProperty("schema", object.schema());
-            one.addProperty("name", object.name());
-            objects.add(one);
-        });
-        json.add("objects", objects);
-        return json;
-    }
-
-    private static JsonElement time(@Nullable Instant time) {
-        return time == null ? JsonNull.INSTANCE : new JsonPrimitive(UtcTime.format(time));
+    private static Removal removal(RemovedObjects removed, Lsn position) {
+        List<Removed> objects = removed.objects().stream()
+                .map(one -> new Removed(one.how(), one.oid(), one.schema(), one.name()))
+                .toList();
+        return new Removal(removed.lsn(), removed.xid(), removed.time(), removed.databaseName(), objects, position);
     }
 }

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.failure.UsageError;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.function.Function;
 
 /** Reads the value of an option. */
@@ -18,6 +20,15 @@ public final class OptionText {
             return parser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new UsageError(option + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the absolute path that an option names. */
+    public static Path path(String option, Path workingDirectory, String text) {
+        try {
+            return workingDirectory.resolve(text).normalize();
+        } catch (InvalidPathException e) {
+            throw new UsageError(option + " '" + text + "' is no path: " + e.getReason(), e);
         }
     }
 }

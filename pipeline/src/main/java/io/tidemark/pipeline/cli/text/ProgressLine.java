@@ -6,6 +6,7 @@ import io.tidemark.pipeline.event.Progress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -76,6 +77,19 @@ public final class ProgressLine implements Progress {
             return work;
         }
         return Mono.using(this::start, ignored -> work, this::stop);
+    }
+
+    /** Runs steps on this thread, and shows the line meanwhile. */
+    public <T> T shownDuring(Supplier<T> steps) {
+        if (console.verbosity() == Verbosity.QUIET) {
+            return steps.get();
+        }
+        Disposable ticks = start();
+        try {
+            return steps.get();
+        } finally {
+            stop(ticks);
+        }
     }
 
     private Disposable start() {

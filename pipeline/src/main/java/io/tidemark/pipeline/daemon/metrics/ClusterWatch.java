@@ -10,6 +10,7 @@ import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,9 +98,9 @@ final class ClusterWatch {
         return system.singleOptional()
                 .flatMap(known -> Mono.usingWhen(
                         configured.opening(),
-                        repository -> sequential(() -> RestoreSource.of(repository)
-                                .span(known.orElse(null))
-                                .orElse(null)),
+                        repository ->
+                                sequential(() -> SpanSearch.spanOf(RestoreSource.of(repository), known.orElse(null))
+                                        .orElse(null)),
                         repository -> Mono.fromRunnable(repository::close)));
     }
 

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -22,86 +22,88 @@ import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
+import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Restores a cluster into a new data directory: makes a plan, and carries it out. */
-public final class RestoreOperation {
+/** Restores a cluster into a new data directory: makes a plan, and carries it out. Repositories are opened when they are needed, and stay open until this is closed. */
+public final class RestoreOperation implements AutoCloseable {
     private final CommandContext context;
     private final ClusterSettings cluster;
+    private final List<RepositorySettings> repositories;
+    private final @Nullable RootExpectation root;
+    private final List<Repository> opened = new CopyOnWriteArrayList<>();
+    private final Restore restore;
+    private @Nullable List<Restore.Offer> offers;
 
     /**
-     * @param asked what the new directory should contain
      * @param repositories to ask; empty for all
      * @param root identity that the keysets must have, instead of the configured one; null for the configured one
-     * @param launcher absolute path of the program with which the restored server fetches its WAL
-     * @param configuration options with which that program reads the configuration of this command: {@code --config} and {@code
-     *     --set}
+     * @param configuration options with which the restored server's {@code restore_command} reads the configuration of this command: {@code --config} and {@code --set}
      */
-    public record Request(
-            RestoreRequest asked,
+    public RestoreOperation(
+            CommandContext context,
             List<String> repositories,
             @Nullable RootExpectation root,
-            Path launcher,
             List<String> configuration) {
-        public Request {
-            repositories = List.copyOf(repositories);
-            configuration = List.copyOf(configuration);
-        }
-
-        public Request with(RestoreRequest other) {
-            return new Request(other, repositories, root, launcher, configuration);
-        }
-    }
-
-    /** A restore that is ready to begin. Repositories are opened when they are needed, and stay open. */
-    public static final class Ready {
-        private final Restore restore;
-        private final RestoreRequest asked;
-        private final List<Restore.Offer> offers;
-
-        private Ready(Restore restore, RestoreRequest asked, List<Restore.Offer> offers) {
-            this.restore = restore;
-            this.asked = asked;
-            this.offers = offers;
-        }
-
-        /** Returns how the request can be met. Writes nothing. */
-        public Mono<RestorePlan> plan() {
-            return restore.plan(asked, offers);
-        }
-
-        /** @param anew gets each new plan if a repository fails and another one takes over */
-        public Mono<Restore.Done> run(RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
-            return restore.run(plan, offers, progress, anew);
-        }
-    }
-
-    public RestoreOperation(CommandContext context, ClusterSettings cluster) {
         this.context = context;
-        this.cluster = cluster;
+        this.cluster = context.cluster();
+        this.root = root;
+        // The options are asked for when the plan is written down. Then the repositories are open, so the accepted root
+        // is known.
+        RestoreCommandLine command = new RestoreCommandLine(
+                context.installation().launcher().toAbsolutePath(),
+                () -> options(
+                        configuration,
+                        cluster.name(),
+                        root == null || opened.isEmpty()
+                                ? null
+                                : opened.get(0).derivations().rootHex()));
+        this.repositories = context.configuration().repositories(repositories);
+        this.restore = new Restore(
+                context.clock(),
+                context.cpu(),
+                context.files(),
+                command,
+                keySources(),
+                reading(context.configuration()),
+                context.events());
     }
 
-    /**
-     * Does some work with the repositories, and closes them when it has ended.
-     *
-     * @param work {@link Ready#plan}, followed by {@link Ready#run} if the plan should be carried out
-     */
-    public <T> Mono<T> opened(Request request, Function<Ready, Mono<T>> work) {
-        return Mono.using(
-                ArrayList<Repository>::new,
-                opened -> Mono.using(() -> ready(request, opened), work, ready -> ready.restore.close()),
-                opened -> opened.forEach(Repository::close));
+    /** Returns how the request can be met. Writes nothing. */
+    public RestorePlan plan(RestoreRequest request) {
+        return restore.plan(request, offers());
+    }
+
+    /** @param anew gets each new plan if a repository fails and another one takes over */
+    public Restore.Done run(RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
+        return restore.run(plan, offers(), progress, anew);
+    }
+
+    private List<Restore.Offer> offers() {
+        if (offers == null) {
+            offers = repositories.stream()
+                    .map(settings -> new Restore.Offer(
+                            settings.name(),
+                            settings.requirement(),
+                            opening(settings).doOnNext(opened::add).map(RestoreSource::of)))
+                    .toList();
+        }
+        return offers;
+    }
+
+    @Override
+    public void close() {
+        restore.close();
+        opened.forEach(Repository::close);
     }
 
     /**
@@ -111,36 +113,30 @@ public final class RestoreOperation {
      * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
      *     with that of the first one
      */
-    public Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement) {
-        List<RepositorySettings> repositories = context.configuration().repositories(request.repositories()).stream()
+    public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement) {
+        List<RepositorySettings> sorted = repositories.stream()
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
-        boolean hasRequired = repositories.get(0).requirement() == Requirement.REQUIRED;
-        List<Throwable> failures = new ArrayList<>();
-        return Flux.fromIterable(repositories)
-                .transform(inTurn(
-                        settings -> hasRequired
-                                        && settings.requirement() != Requirement.REQUIRED
-                                        && failures.stream().noneMatch(RefusedForSafety.class::isInstance)
-                                ? Mono.error(mayLag(settings, failures.get(0)))
-                                : turningPoint(request, statement, settings)
-                                        .onErrorResume(
-                                                failure -> !(failure instanceof BranchUndecided),
-                                                failure -> Mono.fromRunnable(() -> failures.add(failure))),
-                        1))
-                .next()
-                .switchIfEmpty(Mono.error(() -> failures.stream()
-                        .filter(RefusedForSafety.class::isInstance)
-                        .findFirst()
-                        .orElseGet(() -> failures.get(0))))
-                .onErrorMap(BranchUndecided.class, BranchUndecided::refusal);
-    }
-
-    private Mono<TurningPoint> turningPoint(Request request, UndoneStatement statement, RepositorySettings settings) {
-        return Mono.usingWhen(
-                opening(request, settings),
-                opened -> sequential(() -> TurningPointSearch.find(opened, request.asked(), statement, context.cpu())),
-                opened -> Mono.fromRunnable(opened::close));
+        boolean hasRequired = sorted.get(0).requirement() == Requirement.REQUIRED;
+        RuntimeException first = null;
+        RefusedForSafety notThere = null;
+        for (RepositorySettings settings : sorted) {
+            if (hasRequired && settings.requirement() != Requirement.REQUIRED && notThere == null) {
+                throw mayLag(settings, requireNonNull(first));
+            }
+            Mono<Repository> opening = opening(settings);
+            try (Repository repository = await(opening)) {
+                return TurningPointSearch.find(repository, request, statement, context.cpu());
+            } catch (BranchUndecided undecided) {
+                throw undecided.refusal();
+            } catch (RuntimeException failure) {
+                first = first == null ? failure : first;
+                if (notThere == null && failure instanceof RefusedForSafety refused) {
+                    notThere = refused;
+                }
+            }
+        }
+        throw notThere != null ? notThere : requireNonNull(first);
     }
 
     private static RefusedForSafety mayLag(RepositorySettings optional, Throwable why) {
@@ -151,27 +147,6 @@ public final class RestoreOperation {
                 "bring that repository back, or search what this one has: --repository "
                         + ShellWord.of(optional.name()),
                 why);
-    }
-
-    private Ready ready(Request request, List<Repository> opened) {
-        Restore restore = new Restore(
-                context.clock(),
-                context.cpu(),
-                context.files(),
-                new RestoreCommandLine(request.launcher(), () -> options(request, opened)),
-                keySources(),
-                reading(context.configuration()),
-                context.events());
-        return new Ready(restore, request.asked(), offers(request, opened));
-    }
-
-    /** Called when the plan is written down. Then the repositories are open, so the accepted root is known. */
-    private List<String> options(Request request, List<Repository> opened) {
-        boolean pinned = request.root() != null && !opened.isEmpty();
-        return options(
-                request.configuration(),
-                cluster.name(),
-                pinned ? opened.get(0).derivations().rootHex() : null);
     }
 
     /** @param root in hex, if one was accepted that is not in the configuration; otherwise null */
@@ -198,8 +173,8 @@ public final class RestoreOperation {
                 context.files());
     }
 
-    private static Restore.Reading reading(Configuration configuration) {
-        return Restore.Reading.within(
+    private static RangeReading reading(Configuration configuration) {
+        return RangeReading.within(
                 Math.min(
                         configuration.limits().memoryBytes(),
                         Runtime.getRuntime().maxMemory()),
@@ -207,20 +182,9 @@ public final class RestoreOperation {
                 configuration.restore().parallel());
     }
 
-    private List<Restore.Offer> offers(Request request, List<Repository> opened) {
-        List<Restore.Offer> offers = new ArrayList<>();
-        for (RepositorySettings settings : context.configuration().repositories(request.repositories())) {
-            offers.add(new Restore.Offer(
-                    settings.name(),
-                    settings.requirement(),
-                    opening(request, settings).doOnNext(opened::add).map(RestoreSource::of)));
-        }
-        return offers;
-    }
-
-    private Mono<Repository> opening(Request request, RepositorySettings settings) {
+    private Mono<Repository> opening(RepositorySettings settings) {
         RepositoryAccess access = context.repositories(cluster);
-        RootExpectation root = request.root();
+
         return (root == null ? access : access.withRoot(root))
                 .open(settings.name(), settings.requirement(), context.store(cluster, settings));
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.util.List;
@@ -46,7 +47,7 @@ public record Recoverable(
     public static Recoverable of(Repository repository, Inventory system) {
         try {
             var read = await(Mono.zip(
-                    sequential(() -> RestoreSource.of(repository).span(system.system())),
+                    sequential(() -> SpanSearch.spanOf(RestoreSource.of(repository), system.system())),
                     sequential(() -> TimelinesInUse.of(repository, system)),
                     sequential(() -> LogSearch.of(repository, system.system()).orElse(null))
                             .flatMap(search -> Mono.zip(

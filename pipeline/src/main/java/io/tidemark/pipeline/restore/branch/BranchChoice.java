@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.branch;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -71,7 +73,7 @@ public final class BranchChoice {
     }
 
     /**
-     * Emits the branch to follow. Fails with {@link BranchUndecided} if the user must choose, and with {@link BackupElsewhere}
+     * Returns the branch to follow. Fails with {@link BranchUndecided} if the user must choose, and with {@link BackupElsewhere}
      * if the backup belongs to another branch.
      *
      * @param wal the WAL that is there, by its names
@@ -79,14 +81,14 @@ public final class BranchChoice {
      *     yet, recovery continues in the last segment of the older timeline, so this segment must belong to the right branch as
      *     well
      */
-    public Mono<WalBranch> along(WalReach wal, Lsn target) {
-        return chosen(wal, target)
-                .map(branch -> branch.withNotes(forged.stream()
-                        .map(object -> object + " opens under no key: damaged or forged, it was not considered")
-                        .toList()));
+    public WalBranch along(WalReach wal, Lsn target) {
+        WalBranch branch = chosen(wal, target);
+        return branch.withNotes(forged.stream()
+                .map(object -> object + " opens under no key: damaged or forged, it was not considered")
+                .toList());
     }
 
-    private Mono<WalBranch> chosen(WalReach wal, Lsn target) {
+    private WalBranch chosen(WalReach wal, Lsn target) {
         Lsn reached = wal.end(size);
         boolean continuesInOldClustersWal = !target.isBefore(reached)
                 && request.target().kind() != RecoveryTarget.Kind.LSN
@@ -103,12 +105,11 @@ public final class BranchChoice {
             return follow(wal, until, from, twice);
         }
         if (twice.isEmpty() || request.target().kind() == RecoveryTarget.Kind.IMMEDIATE) {
-            return Mono.just(WalBranch.only(wal, List.of()));
+            return WalBranch.only(wal, List.of());
         }
         return isNewest(twice.last(), wal)
-                .flatMap(newest -> newest
-                        ? follow(wal, until, beginningOf(twice), twice)
-                        : Mono.just(WalBranch.only(wal, List.of(leftBehind(twice)))));
+                ? follow(wal, until, beginningOf(twice), twice)
+                : WalBranch.only(wal, List.of(leftBehind(twice)));
     }
 
     private String leftBehind(NavigableSet<Lsn> twice) {
@@ -165,33 +166,37 @@ public final class BranchChoice {
      * Returns whether a rival from before the backup was archived after all WAL that the plan would replay. Then the server
      * that writes now may be the one whose WAL was refused.
      */
-    private Mono<Boolean> isNewest(Lsn rivals, WalReach wal) {
+    private boolean isNewest(Lsn rivals, WalReach wal) {
         WalSegmentName through = wal.through();
         WalSegmentName file = path.segmentAt(rivals, size);
         if (through != null && !through.timeline().equals(file.timeline())) {
-            return Mono.just(false);
+            return false;
         }
         Mono<List<StoredContent>> last =
                 through == null ? Mono.just(List.of()) : contents(through).collectList();
-        return Mono.zip(contents(file).filter(StoredContent::isRival).collectList(), last, (others, stored) -> {
+        return await(Mono.zip(contents(file).filter(StoredContent::isRival).collectList(), last, (others, stored) -> {
             var newest = stored.stream()
                     .flatMap(one -> Optional.ofNullable(one.written()).stream())
                     .max(Comparator.naturalOrder())
                     .orElse(backup.stop().time());
             return others.stream()
                     .anyMatch(one -> one.written() == null || one.written().isAfter(newest));
-        });
+        }));
     }
 
-    private Mono<WalBranch> follow(WalReach wal, Lsn until, Lsn from, NavigableSet<Lsn> twice) {
-        return Flux.fromIterable(starts(wal, until, from, twice))
-                .transform(inTurn(start -> Mono.justOrEmpty(file(start))
-                        .flatMap(file -> contents(file).collectList().map(all -> new Level(start, file, all)))
-                        .filter(level -> !level.contents().isEmpty())))
-                .collect(WalBranches::new, WalBranches::add)
-                .flatMap(tree -> joined(tree, twice))
-                .map(tree -> new BranchDecision(backup, path, reading, tree, twice, asked(until), request.target())
-                        .decide(wal));
+    private WalBranch follow(WalReach wal, Lsn until, Lsn from, NavigableSet<Lsn> twice) {
+        WalBranches tree = new WalBranches();
+        for (Lsn start : starts(wal, until, from, twice)) {
+            file(start)
+                    .map(file -> new Level(start, file, awaitList(contents(file))))
+                    .filter(level -> !level.contents().isEmpty())
+                    .ifPresent(tree::add);
+        }
+        List<Level> levels = tree.levels();
+        for (int i = 0; i < levels.size(); i++) {
+            join(tree, levels.get(i), i + 1 < levels.size() ? levels.get(i + 1) : null, twice);
+        }
+        return new BranchDecision(backup, path, reading, tree, twice, asked(until), request.target()).decide(wal);
     }
 
     /**
@@ -256,31 +261,19 @@ public final class BranchChoice {
         return name.original() instanceof CatalogName.Rival;
     }
 
-    private Mono<WalBranches> joined(WalBranches tree, NavigableSet<Lsn> twice) {
-        return Flux.range(0, tree.levels().size())
-                .transform(inTurn(
-                        i -> {
-                            Level level = tree.levels().get(i);
-                            Level next =
-                                    i + 1 < tree.levels().size() ? tree.levels().get(i + 1) : null;
-                            return joined(tree, level, next, twice);
-                        },
-                        1))
-                .then(Mono.just(tree));
-    }
-
-    private Mono<Void> joined(WalBranches tree, Level level, @Nullable Level next, NavigableSet<Lsn> twice) {
-        if (next == null) {
-            return reading.join(tree, level, null);
+    private void join(WalBranches tree, Level level, @Nullable Level next, NavigableSet<Lsn> twice) {
+        if (next != null
+                && next.start().equals(level.start().plus(size.bytes()))
+                && (twice.contains(level.start()) || twice.contains(next.start()))) {
+            reading.join(tree, level, next);
+            return;
         }
-        boolean adjacent = next.start().equals(level.start().plus(size.bytes()));
-        if (adjacent && (twice.contains(level.start()) || twice.contains(next.start()))) {
-            return reading.join(tree, level, next);
-        }
-        boolean single = level.contents().size() == 1 && next.contents().size() == 1;
-        if (single && !timelines.reach(path, level.start()).end(size).isBefore(next.start())) {
+        if (next != null
+                && level.contents().size() == 1
+                && next.contents().size() == 1
+                && !timelines.reach(path, level.start()).end(size).isBefore(next.start())) {
             tree.join(level.contents().get(0), next.contents().get(0));
         }
-        return reading.join(tree, level, null);
+        reading.join(tree, level, null);
     }
 }

@@ -30,11 +30,6 @@ public record BranchName(String file, String digest) {
         return new BranchName(file, sha256.substring(0, DIGITS));
     }
 
-    public boolean isOf(StoredContent content) {
-        return file.equals(content.file())
-                && (content.sha256().startsWith(digest) || digest.equals(content.rivalDigest()));
-    }
-
     @Override
     public String toString() {
         return file + "." + digest;

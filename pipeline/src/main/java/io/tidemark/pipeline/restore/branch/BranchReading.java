@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.branch;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
@@ -129,59 +130,50 @@ public final class BranchReading {
     }
 
     /** Reads each content of a segment, and tells the tree which contents of the next segment continue it. */
-    Mono<Void> join(WalBranches tree, Level level, @Nullable Level next) {
-        return Flux.fromIterable(level.contents())
-                .transform(inTurn(content -> join(tree, level, content, next), 1))
-                .then();
+    void join(WalBranches tree, Level level, @Nullable Level next) {
+        for (StoredContent content : level.contents()) {
+            Look look = new Look(
+                    backup,
+                    path.leg(level.file().timeline()).map(TimelinePath.Leg::end).orElse(null));
+            looks.put(content, look);
+            try {
+                List<SegmentJoint> joints = read(level, content, look, next);
+                for (int i = 0; next != null && i < joints.size(); i++) {
+                    if (holds(joints.get(i), next.contents().get(i))) {
+                        tree.join(content, next.contents().get(i));
+                    }
+                }
+            } catch (ObjectMissing | ForeignObject | IntegrityFailed | DamagedObject why) {
+                look.damage = why;
+            }
+        }
     }
 
-    private Mono<Void> join(WalBranches tree, Level level, StoredContent content, @Nullable Level next) {
-        Lsn left = path.leg(level.file().timeline()).map(TimelinePath.Leg::end).orElse(null);
-        Look look = new Look(backup, left);
-        looks.put(content, look);
-        List<StoredContent> behind = next == null ? List.of() : next.contents();
-        return Mono.defer(() -> {
-                    WalReader all = new WalReader(
-                            level.file(),
-                            TimelineHistory.assumed(level.file().timeline()),
-                            MAIN_DATA_BYTES,
-                            look::take);
-                    List<SegmentJoint> joints = new ArrayList<>();
-                    for (int i = 0; next != null && i < behind.size(); i++) {
-                        joints.add(new SegmentJoint(
-                                level.file(),
-                                size,
-                                TimelineHistory.assumed(next.file().timeline())));
-                    }
-                    return Buffers.each(bytes(content), buffer -> {
-                                all.feed(buffer.nioBuffer());
-                                joints.forEach(joint -> joint.feed(buffer.nioBuffer()));
-                            })
-                            .thenReturn(joints);
-                })
-                .flatMapMany(joints -> Flux.range(0, joints.size())
-                        .transform(inTurn(i -> holds(joints.get(i), behind.get(i))
-                                .doOnNext(holds -> {
-                                    if (holds) {
-                                        tree.join(content, behind.get(i));
-                                    }
-                                }))))
-                .onErrorResume(BranchReading::isDamage, why -> {
-                    look.damage = why;
-                    return Flux.empty();
-                })
-                .then();
+    /** Returns how the content goes on in each content of the next segment, as far as its own bytes tell it. */
+    private List<SegmentJoint> read(Level level, StoredContent content, Look look, @Nullable Level next) {
+        WalReader all = new WalReader(
+                level.file(), TimelineHistory.assumed(level.file().timeline()), MAIN_DATA_BYTES, look::take);
+        List<SegmentJoint> joints = new ArrayList<>();
+        for (int i = 0; next != null && i < next.contents().size(); i++) {
+            joints.add(new SegmentJoint(
+                    level.file(), size, TimelineHistory.assumed(next.file().timeline())));
+        }
+        awaitDone(Buffers.each(bytes(content), buffer -> {
+            all.feed(buffer.nioBuffer());
+            joints.forEach(joint -> joint.feed(buffer.nioBuffer()));
+        }));
+        return joints;
     }
 
     /**
      * Reads the second segment only until it is decided whether it continues the first one. A damaged segment continues
      * nothing.
      */
-    private Mono<Boolean> holds(SegmentJoint joint, StoredContent behind) {
-        return Buffers.used(bytes(behind), buffer -> joint.feed(buffer.nioBuffer()))
+    private boolean holds(SegmentJoint joint, StoredContent behind) {
+        return await(Buffers.used(bytes(behind), buffer -> joint.feed(buffer.nioBuffer()))
                 .takeUntil(fed -> joint.isDecided())
                 .then(Mono.fromSupplier(joint::holds))
-                .onErrorResume(BranchReading::isDamage, why -> Mono.just(false));
+                .onErrorReturn(BranchReading::isDamage, false));
     }
 
     private Flux<ByteBuf> bytes(StoredContent content) {

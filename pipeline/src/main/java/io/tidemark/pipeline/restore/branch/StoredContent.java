@@ -45,6 +45,11 @@ public record StoredContent(
         return !rivalDigest.isEmpty();
     }
 
+    public boolean isNamed(BranchName name) {
+        return name.file().equals(file)
+                && (sha256.startsWith(name.digest()) || name.digest().equals(rivalDigest));
+    }
+
     public BranchName name() {
         return sha256.isEmpty() ? new BranchName(file, rivalDigest) : BranchName.of(file, sha256);
     }

@@ -51,7 +51,7 @@ final class WalBranches {
         }
 
         boolean passes(BranchName name) {
-            return pieces.stream().anyMatch(piece -> name.isOf(piece.content()));
+            return pieces.stream().anyMatch(piece -> piece.content().isNamed(name));
         }
 
         Optional<Piece> at(Lsn start) {

@@ -4,8 +4,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
-import io.tidemark.pipeline.restore.plan.PlacesPlanner;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ public record DirectoryCheck(
         RestoreMarker ours,
         @Nullable RestoreMarker before) {
 
-    public TargetDirectory.Start inRoot(Path root) {
+    public DirectoryState inRoot(Path root) {
         return switch (request.onto()) {
             case NOTHING -> TargetDirectory.startIn(root, ours, before);
             case STOPPED_CLUSTER ->
@@ -84,7 +84,7 @@ public record DirectoryCheck(
                 && !WalSource.isUnfinishedDelta(root)
                 && !isUsedByOld(root, place)
                 && Files.isDirectory(place.directory())
-                && TargetDirectory.firstEntry(place.directory()).isPresent()
+                && RenamedCluster.firstEntry(place.directory()).isPresent()
                 && RestoreMarker.in(place.directory()).isEmpty()
                 && (place.isWal()
                         ? isWalDecided()
@@ -93,7 +93,7 @@ public record DirectoryCheck(
 
     /** The plan reads the WAL of a disk only if the user has named it. Setting it aside unread would lose the last commits. */
     private boolean isWalDecided() {
-        return request.locations().containsKey(PlacesPlanner.WAL)
+        return request.locations().containsKey(RestoreRequest.WAL)
                 || request.old().walFrom() != null
                 || !request.mayReplayOldClustersWal();
     }
@@ -150,7 +150,7 @@ public record DirectoryCheck(
     private void requireNamed(LinkedDirectory place) {
         boolean named = request.locations().containsKey(place.origin())
                 || place.isWal()
-                        && (request.locations().containsKey(PlacesPlanner.WAL)
+                        && (request.locations().containsKey(RestoreRequest.WAL)
                                 || request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER);
         if (!named) {
             throw new RefusedForSafety(

@@ -24,7 +24,7 @@ import java.util.Set;
  * hash, a file would stay that should go; the restore finds it at the end, when it counts the entries of each directory.
  * Blocks: for the scheduler of files.
  */
-final class ExtraFiles {
+public final class ExtraFiles {
     private final Set<FilePath> directories;
     private final Places places;
     private final KeptFiles kept;
@@ -32,14 +32,14 @@ final class ExtraFiles {
     private int count;
 
     /** @param directories the directories of the backup */
-    ExtraFiles(Places places, Set<FilePath> directories, KeptFiles kept) {
+    public ExtraFiles(Places places, Set<FilePath> directories, KeptFiles kept) {
         this.places = places;
         this.directories = directories;
         this.kept = kept;
     }
 
     /** Adds a file of the backup, which stays. */
-    void expect(FilePath file) {
+    public void expect(FilePath file) {
         if (count == files.length) {
             files = Arrays.copyOf(files, count * 2);
         }
@@ -58,7 +58,7 @@ final class ExtraFiles {
     /** Removes everything else. Called once, after all files of the backup were added. */
     // secure() returns the stream that it was given, or closes it
     @SuppressWarnings("StreamResourceLeak")
-    void clear() throws IOException {
+    public void clear() throws IOException {
         Arrays.sort(files, 0, count);
         try (SecureDirectoryStream<Path> root = SafeDirectory.secure(Files.newDirectoryStream(places.root()))) {
             for (Path entry : root) {

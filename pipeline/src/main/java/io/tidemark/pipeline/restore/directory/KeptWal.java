@@ -5,11 +5,11 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -107,13 +107,14 @@ public record KeptWal(
      *
      * @param keys null for a cluster without pg_tde. Otherwise the segments get the restored server's new WAL key
      */
-    public void copyTo(RestorePlan plan, Moves moves, @Nullable RestoredKeys keys) throws IOException {
-        Path wal = plan.places().wal();
-        if (plan.start() == TargetDirectory.Start.INTERRUPTED) {
+    public void copyTo(Places places, DirectoryState start, Moves moves, @Nullable RestoredKeys keys)
+            throws IOException {
+        Path wal = places.wal();
+        if (start == DirectoryState.INTERRUPTED) {
             // The interrupted run may have had another target, and copied other files.
             removeWal(wal);
             removeWal(wal.resolve(STATUS.name()));
-            Files.deleteIfExists(LIST.under(plan.places().root()));
+            Files.deleteIfExists(LIST.under(places.root()));
         }
         for (Map.Entry<WalFileName, Path> file : files.entrySet()) {
             Path from = moves.now(file.getValue());
@@ -152,15 +153,15 @@ public record KeptWal(
      *
      * @param at returns the writer for a directory of the restore
      */
-    public void announce(RestorePlan plan, Function<Path, SafeDirectory> at) throws IOException {
-        if (plan.survey().directories().containsKey(STATUS)) {
-            Places.Spot status = plan.places().spot(STATUS);
+    public void announce(Places places, ManifestSurvey survey, Function<Path, SafeDirectory> at) throws IOException {
+        if (survey.directories().containsKey(STATUS)) {
+            Places.Spot status = places.spot(STATUS);
             for (WalFileName name : ready) {
                 at.apply(status.base()).replace(status.path().child(name + ".ready"), new byte[0]);
             }
         }
         if (!ready.isEmpty()) {
-            at.apply(plan.places().root()).replace(LIST, ProvidedWal.content(ready));
+            at.apply(places.root()).replace(LIST, ProvidedWal.content(ready));
         }
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.directory;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
@@ -34,7 +35,7 @@ record LaterTablespaces(List<Path> old, List<Path> missing) {
      */
     static LaterTablespaces of(
             RestoreRequest request,
-            TargetDirectory.Start start,
+            DirectoryState start,
             Places places,
             ManifestSurvey backup,
             Map<Long, String> created)
@@ -45,7 +46,7 @@ record LaterTablespaces(List<Path> old, List<Path> missing) {
         }
         Set<Path> cleared = new HashSet<>();
         places.outside().forEach(place -> cleared.add(place.directory()));
-        if (start == TargetDirectory.Start.STOPPED_CLUSTER) {
+        if (start == DirectoryState.STOPPED_CLUSTER) {
             RenamedCluster.linkedFrom(places.root()).forEach((link, directory) -> {
                 if (!link.equals(RestoredPaths.WAL) && !backup.links().containsKey(link) && cleared.add(directory)) {
                     later.old.add(directory);
@@ -82,7 +83,7 @@ record LaterTablespaces(List<Path> old, List<Path> missing) {
             Path files = location.resolve(version);
             if (!cleared.contains(location.toRealPath())
                     && Files.isDirectory(files)
-                    && TargetDirectory.firstEntry(files).isPresent()) {
+                    && RenamedCluster.firstEntry(files).isPresent()) {
                 throw new RefusedForSafety(
                         what + "where files of another cluster are",
                         "if no server needs them, move '" + files + "' away. " + instead);

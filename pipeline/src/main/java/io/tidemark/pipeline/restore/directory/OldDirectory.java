@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
@@ -112,7 +113,7 @@ public final class OldDirectory {
      */
     public static KeptFiles survey(
             RestoreRequest request,
-            TargetDirectory.Start start,
+            DirectoryState start,
             Places places,
             ManifestSurvey backup,
             KeptWal wal,
@@ -124,7 +125,7 @@ public final class OldDirectory {
         if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
             links.putAll(backup.configurationLinks());
         }
-        if (start == TargetDirectory.Start.STOPPED_CLUSTER) {
+        if (start == DirectoryState.STOPPED_CLUSTER) {
             kept.addAll(new OldDirectory(root, backup).writtenOver(places, rings));
             links.keySet().removeAll(kept);
             // A file may have taken the place of the link since the backup, and the backup has nothing to replace it

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.directory;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.tde.keys.ProviderFile;
@@ -20,6 +22,7 @@ import io.tidemark.pipeline.tde.OpenedFiles;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,62 +55,59 @@ public final class OldKeys implements AutoCloseable {
         this.files = files;
     }
 
-    /** Emits the keys of the relations in a data directory, lent. Those that cannot be had are left out. */
-    public Mono<InternalKeys> ofRelations(Path cluster) {
-        return new TdeDirectory(cluster, files)
-                .read(TdeFiles.Scope.FULL)
-                .flatMap(found -> opened(found, cluster, TdeFiles.Scope.FULL))
-                .map(OpenedFiles::keys)
-                .onErrorReturn(TidemarkException.class, InternalKeys.none());
+    /** Returns the keys of the relations in a data directory, lent. Those that cannot be had are left out. */
+    public InternalKeys ofRelations(Path cluster) {
+        try {
+            return opened(
+                            await(new TdeDirectory(cluster, files).read(TdeFiles.Scope.FULL)),
+                            cluster,
+                            TdeFiles.Scope.FULL)
+                    .keys();
+        } catch (TidemarkException unreadable) {
+            return InternalKeys.none();
+        }
     }
 
-    /** Emits the keys of a directory with WAL. A key that cannot be had is a part of the result. */
-    Mono<WalKeys> of(WalSource source, ClusterFacts cluster, CaptureReader captures) {
-        return new TdeDirectory(source.keyHome(), files)
-                .read(TdeFiles.Scope.WAL)
-                .flatMap(found -> found.content(TdeFiles.WAL_KEYS)
-                                .filter(ByteBuffer::hasRemaining)
-                                .isPresent()
-                        ? own(found, source.keyHome(), captures)
-                        : source.cluster() == null ? fitting(source, cluster, captures) : Mono.empty())
-                .onErrorResume(
-                        PostgresFailed.class,
-                        unreadable -> Mono.just(lacking(new KeysFailed(SystemWords.of(unreadable), unreadable))))
-                .defaultIfEmpty(WalKeys.none());
+    /** Returns the keys of a directory with WAL. A key that cannot be had is a part of the result. */
+    WalKeys of(WalSource source, ClusterFacts cluster, CaptureReader captures) throws IOException {
+        try {
+            TdeFiles found = await(new TdeDirectory(source.keyHome(), files).read(TdeFiles.Scope.WAL));
+            if (found.content(TdeFiles.WAL_KEYS)
+                    .filter(ByteBuffer::hasRemaining)
+                    .isPresent()) {
+                return own(found, source.keyHome(), captures);
+            }
+            return source.cluster() == null ? fitting(source, cluster, captures) : WalKeys.none();
+        } catch (PostgresFailed unreadable) {
+            return lacking(new KeysFailed(SystemWords.of(unreadable), unreadable));
+        }
     }
 
     private static WalKeys lacking(KeysFailed why) {
         return new WalKeys(TdeFiles.none(), WalRangeTable.of(List.of()), why);
     }
 
-    private Mono<WalKeys> own(TdeFiles found, Path home, CaptureReader captures) {
-        return opened(found, home, TdeFiles.Scope.WAL).flatMap(opened -> {
-            KeysFailed lack = opened.walClosed()
-                    .or(() -> opened.damageIn(TdeFiles.WAL_KEYS).stream()
-                            .findFirst()
-                            .map(KeyDamage::asMissingKey))
-                    .orElse(null);
-            WalRangeTable ranges = opened.keys().wal();
-            if (ranges.isOpen()) {
-                return Mono.just(new WalKeys(found, ranges, lack));
-            }
-            return captured(captures)
-                    .map(WalKeys::ranges)
-                    .startWith(ranges)
-                    .collectList()
-                    .map(known -> {
-                        WalRangeTable joined =
-                                WalRangeTable.open(found.walKeys().orElseThrow(), known.toArray(WalRangeTable[]::new));
-                        held.add(joined::close);
-                        return new WalKeys(found, joined, joined.isOpen() ? null : lack);
-                    });
-        });
+    private WalKeys own(TdeFiles found, Path home, CaptureReader captures) {
+        OpenedFiles opened = opened(found, home, TdeFiles.Scope.WAL);
+        KeysFailed lack = opened.walClosed()
+                .or(() ->
+                        opened.damageIn(TdeFiles.WAL_KEYS).stream().findFirst().map(KeyDamage::asMissingKey))
+                .orElse(null);
+        WalRangeTable ranges = opened.keys().wal();
+        if (ranges.isOpen()) {
+            return new WalKeys(found, ranges, lack);
+        }
+        List<WalRangeTable> known =
+                awaitList(captured(captures).map(WalKeys::ranges).startWith(ranges));
+        WalRangeTable joined = WalRangeTable.open(found.walKeys().orElseThrow(), known.toArray(WalRangeTable[]::new));
+        held.add(joined::close);
+        return new WalKeys(found, joined, joined.isOpen() ? null : lack);
     }
 
-    private Mono<OpenedFiles> opened(TdeFiles found, Path home, TdeFiles.Scope scope) {
-        return new KeyOpening(principals.by(providers -> provider -> providers.of(within(home, provider))))
+    private OpenedFiles opened(TdeFiles found, Path home, TdeFiles.Scope scope) {
+        return await(new KeyOpening(principals.by(providers -> provider -> providers.of(within(home, provider))))
                 .open(found, scope)
-                .doOnNext(keys -> held.add(keys::close));
+                .doOnNext(keys -> held.add(keys::close)));
     }
 
     /** A key ring with a relative path has moved together with its data directory. */
@@ -120,30 +120,26 @@ public final class OldKeys implements AutoCloseable {
                 : provider;
     }
 
-    /** Emits the captured keys that decrypt the most segments of a directory. Empty if more of them are plain. */
-    private Mono<WalKeys> fitting(WalSource source, ClusterFacts cluster, CaptureReader captures) {
-        return captured(captures)
-                .collectList()
-                .publishOn(files)
-                .flatMap(all -> Mono.fromCallable(() -> {
-                    WalKeys best = null;
-                    int most = Math.max(1, WalListing.written(source, cluster, WalKeys.none()));
-                    for (WalKeys keys : all) {
-                        int written = WalListing.written(source, cluster, keys);
-                        if (written > most || (written == most && best == null)) {
-                            best = keys;
-                            most = written;
-                        }
-                    }
-                    return best != null
-                            ? best
-                            : all.stream()
-                                    .map(WalKeys::lack)
-                                    .filter(Objects::nonNull)
-                                    .findFirst()
-                                    .map(OldKeys::lacking)
-                                    .orElse(null);
-                }));
+    /** Returns the captured keys that decrypt the most segments of a directory; none if more of them are plain. */
+    private WalKeys fitting(WalSource source, ClusterFacts cluster, CaptureReader captures) throws IOException {
+        List<WalKeys> all = awaitList(captured(captures));
+        WalKeys best = null;
+        int most = Math.max(1, WalListing.written(source, cluster, WalKeys.none()));
+        for (WalKeys keys : all) {
+            int written = WalListing.written(source, cluster, keys);
+            if (written > most || (written == most && best == null)) {
+                best = keys;
+                most = written;
+            }
+        }
+        return best != null
+                ? best
+                : all.stream()
+                        .map(WalKeys::lack)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .map(OldKeys::lacking)
+                        .orElseGet(WalKeys::none);
     }
 
     /** Emits the WAL keys of the newest captures, newest first. A capture is left out if a newer one has all of its keys. */

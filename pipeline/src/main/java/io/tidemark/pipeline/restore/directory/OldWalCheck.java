@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.directory;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -16,9 +17,8 @@ import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.log.LastTransaction;
-import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -36,11 +36,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
 /**
  * Reads the {@link UnarchivedWal} that a plan replays, record by record, and decides what the restored {@code pg_wal} gets.
@@ -52,7 +51,7 @@ public final class OldWalCheck {
             OldCluster.Consent.WITHOUT_OLD_WAL + " restores what the repository has, without its commits";
 
     private final RestoreRequest request;
-    private final RestorePlan.Draft draft;
+    private final Draft draft;
     private final WalSegmentSize size;
     private final UnarchivedWal wal;
     private final List<WalSegmentName> replayed;
@@ -65,7 +64,7 @@ public final class OldWalCheck {
     private @Nullable Lsn lastRecord;
     private Lsn recordsEnd = Lsn.INVALID;
 
-    public OldWalCheck(RestoreRequest request, RestorePlan.Draft draft) {
+    public OldWalCheck(RestoreRequest request, Draft draft) {
         this.request = request;
         this.draft = draft;
         this.size = draft.segmentSize();
@@ -78,18 +77,18 @@ public final class OldWalCheck {
      *
      * @param end where recovery ends
      */
-    public Mono<KeptWal> run(ManifestSurvey survey, End end, Scheduler files) {
-        return Mono.fromCallable(() -> {
-                    requireReadable(end);
-                    read();
-                    return kept(survey);
-                })
-                .subscribeOn(files)
-                .delayUntil(kept -> requireJoint())
-                .onErrorMap(IOException.class, OldWalCheck::unreadable);
+    public KeptWal run(ManifestSurvey survey, End end) {
+        requireReadable(end);
+        try {
+            read();
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+        requireJoint();
+        return kept(survey);
     }
 
-    public static RefusedForSafety unreadable(IOException why) {
+    private static RefusedForSafety unreadable(IOException why) {
         return new RefusedForSafety("cannot read the WAL of the old cluster: " + SystemWords.of(why), WITHOUT, why);
     }
 
@@ -128,7 +127,7 @@ public final class OldWalCheck {
     /** Returns whether a segment would continue the WAL of the plan. */
     private boolean isNext(WalSegmentName segment) {
         return segment.fits(size)
-                && !segment.start(size).isBefore(draft.wal().end(size))
+                && !segment.start(size).isBefore(draft.walEnd())
                 && draft.path().segmentAt(segment.start(size), size).equals(segment);
     }
 
@@ -239,24 +238,25 @@ public final class OldWalCheck {
     }
 
     /** Fails if the first segment belongs to another history than the archived one before it. */
-    private Mono<Void> requireJoint() {
-        Lsn link = linkBack;
-        WalSegmentName before = wal.archivedThrough(draft.wal(), draft.path(), size);
-        if (link == null || before == null || replayed.isEmpty()) {
-            return Mono.empty();
+    private void requireJoint() {
+        WalSegmentName before = draft.archivedThrough();
+        if (linkBack == null || before == null || replayed.isEmpty()) {
+            return;
         }
         AtomicReference<@Nullable Lsn> last = new AtomicReference<>();
-        return ReplayedLog.of(draft)
+        boolean known = await(draft.log()
                 .records(before, record -> last.set(record.start().lsn()))
                 // The last record may be longer than a segment, and is not read then.
                 .map(end -> end.kind() != WalEnd.Kind.INPUT)
                 .defaultIfEmpty(true)
                 .onErrorReturn(SourceLost::isWhy, false)
-                .filter(known -> known && last.get() != null && !link.equals(last.get()))
-                .flatMap(broken -> Mono.error(new RefusedForSafety(
-                        "'" + file(replayed.get(0)) + "' does not continue segment " + before
-                                + " of the repository: one of them is damaged, or the server was set back",
-                        WITHOUT)));
+                .onErrorMap(IOException.class, OldWalCheck::unreadable));
+        if (known && last.get() != null && !Objects.equals(linkBack, last.get())) {
+            throw new RefusedForSafety(
+                    "'" + file(replayed.get(0)) + "' does not continue segment " + before
+                            + " of the repository: one of them is damaged, or the server was set back",
+                    WITHOUT);
+        }
     }
 
     private KeptWal kept(ManifestSurvey survey) {
@@ -291,7 +291,7 @@ public final class OldWalCheck {
      *
      * @throws RefusedForSafety if that WAL removes a table or a database, or may do so
      */
-    public static void requireNoLaterDrop(UnarchivedWal wal) throws IOException {
+    public static void requireNoLaterDrop(UnarchivedWal wal) {
         String what = "";
         if (!wal.unreadable().isEmpty() || !wal.timelines().isEmpty()) {
             what = "may drop something";
@@ -304,7 +304,11 @@ public final class OldWalCheck {
             List<Path> withNext = segments.subList(i, Math.min(i + 2, segments.size())).stream()
                     .map(Map.Entry::getValue)
                     .toList();
-            wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
+            try {
+                wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
+            } catch (IOException e) {
+                throw unreadable(e);
+            }
             LogFacts facts = inspector.facts(List.of());
             if (!facts.removals().isEmpty()) {
                 LogFacts.Removal last = facts.removals().get(facts.removals().size() - 1);

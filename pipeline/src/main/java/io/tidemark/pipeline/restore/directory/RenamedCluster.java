@@ -17,9 +17,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -51,6 +53,15 @@ public final class RenamedCluster {
     /** Returns whether this is a directory {@code old-TIME}. */
     static boolean isSetAside(Path entry) {
         return MOVED.matcher(String.valueOf(entry.getFileName())).matches();
+    }
+
+    static Optional<String> firstEntry(Path directory) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, entry -> !isIgnored(entry))) {
+            Iterator<Path> entry = entries.iterator();
+            return entry.hasNext() ? Optional.of(String.valueOf(entry.next().getFileName())) : Optional.empty();
+        } catch (IOException e) {
+            throw new RefusedForSafety("cannot look into '" + directory + "': " + e.getMessage(), e);
+        }
     }
 
     static String stamp(Instant time) {
@@ -193,7 +204,7 @@ public final class RenamedCluster {
     static List<String> setAside(List<Path> directories, Instant now, Moves moves) throws IOException {
         List<String> remarks = new ArrayList<>();
         for (Path directory : directories) {
-            if (TargetDirectory.firstEntry(directory).isPresent()) {
+            if (firstEntry(directory).isPresent()) {
                 Path moved = directory.resolve(OLD + stamp(now));
                 moveInto(directory, moved, moves);
                 remarks.add("files of the old cluster are in '" + moved

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
@@ -36,7 +37,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
      */
     public static ReplacedCluster of(
             DirectoryCheck check,
-            TargetDirectory.Start start,
+            DirectoryState start,
             Places places,
             ManifestSurvey backup,
             KeptWal wal,
@@ -99,9 +100,9 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
     }
 
     /** Returns what the plan says about the old cluster. */
-    public List<String> notes(RestoreRequest request, TargetDirectory.Start start, Path root) throws IOException {
+    public List<String> notes(RestoreRequest request, DirectoryState start, Path root) throws IOException {
         List<String> notes = new ArrayList<>();
-        boolean overCluster = start == TargetDirectory.Start.STOPPED_CLUSTER;
+        boolean overCluster = start == DirectoryState.STOPPED_CLUSTER;
         if (overCluster) {
             notes.add(
                     "the directory holds a cluster: files that the backup does not have are removed, and only pages that differ are"
@@ -128,7 +129,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
             notes.add("the old cluster has WAL that the repository does not have and that is not replayed ("
                     + UnarchivedWal.describe(
                             leftOut.stream().map(Path::getFileName).toList()) + "): it is kept"
-                    + (overCluster ? " in '" + StoppedCluster.directoryForWal(root) + "'" : "")
+                    + (overCluster ? " in '" + WalSource.keptBeside(root) + "'" : "")
                     + (request.lineage() == RestoreRequest.Lineage.COPY
                             ? "; with --same-cluster it would be replayed"
                             : ""));

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.directory;
 
 import static java.util.Objects.requireNonNull;
 
-import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
@@ -20,9 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
 
 /**
  * Prepares a stopped cluster for a restore over it ({@code restore --delta}). It keeps the WAL that the repository does not
@@ -86,7 +82,7 @@ public final class StoppedCluster {
     }
 
     private String save(List<Path> removed, List<Path> overwritten, Moves moves) {
-        Path all = directoryForWal(plan.places().root());
+        Path all = WalSource.keptBeside(plan.places().root());
         Path beside = unusedIn(all);
         String names = UnarchivedWal.describe(Stream.concat(removed.stream(), overwritten.stream())
                 .map(Path::getFileName)
@@ -144,10 +140,6 @@ public final class StoppedCluster {
         SafeDirectory.sync(beside.toRealPath());
     }
 
-    static Path directoryForWal(Path root) {
-        return root.resolveSibling(root.getFileName() + ".wal");
-    }
-
     /**
      * Removes {@code pg_control} and the WAL that was saved, and sets the tablespaces aside that recovery creates again. Called when the markers are written.
      * Blocks.
@@ -167,26 +159,5 @@ public final class StoppedCluster {
             SafeDirectory.sync(requireNonNull(saved.get(0).getParent()));
         }
         return RenamedCluster.setAside(plan.old().later().old(), clock.instant(), new Moves());
-    }
-
-    /** Removes what the backup does not have. */
-    public Mono<Void> clear(Flux<ManifestLine> manifest, Scheduler files) {
-        return Mono.defer(() -> {
-            ExtraFiles clearing = new ExtraFiles(
-                    plan.places(),
-                    plan.survey().directories().keySet(),
-                    plan.old().files());
-            return manifest.doOnNext(line -> {
-                        if (line instanceof ManifestLine.StoredFile file
-                                && plan.survey().isRestored(file)) {
-                            clearing.expect(file.path());
-                        }
-                    })
-                    .then(Mono.<Void>fromCallable(() -> {
-                                clearing.clear();
-                                return null;
-                            })
-                            .subscribeOn(files));
-        });
     }
 }

@@ -8,13 +8,12 @@ import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,24 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TargetDirectory {
     private TargetDirectory() {}
-
-    /** What lies in the data directory, and so how the restore treats it. */
-    public enum Start {
-        /**
-         * Nothing, or a cluster that is renamed before. If a file exists all the same, somebody else has written it, and the
-         * restore fails.
-         */
-        FRESH,
-        /** An interrupted restore of the same backup. Its files are written again. */
-        INTERRUPTED,
-        /** An interrupted restore of another backup. Its files are removed first. */
-        OTHER_BACKUP,
-        /**
-         * A stopped cluster, perhaps half restored. Files that the backup does not have are removed, and only pages that differ
-         * are written.
-         */
-        STOPPED_CLUSTER
-    }
 
     /** Returns the real path of a directory. It need not exist, but its parent must. */
     public static Path resolved(Path wanted) {
@@ -70,19 +51,19 @@ public final class TargetDirectory {
      * @param before the marker that this restore has already written with the plan of a repository that failed; null if there
      *     is none
      */
-    static Start startIn(Path directory, RestoreMarker ours, @Nullable RestoreMarker before) {
+    static DirectoryState startIn(Path directory, RestoreMarker ours, @Nullable RestoreMarker before) {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             requireOwner(directory.getParent(), directory);
-            return Start.FRESH;
+            return DirectoryState.FRESH;
         }
         if (!Files.isDirectory(directory)) {
             throw new RefusedForSafety("'" + directory + "' is no directory");
         }
         requireNoServer(directory, OldCluster.NOTHING_SAID);
-        Optional<String> entry = firstEntry(directory);
+        Optional<String> entry = RenamedCluster.firstEntry(directory);
         if (entry.isEmpty()) {
             requireOwner(directory, directory);
-            return Start.FRESH;
+            return DirectoryState.FRESH;
         }
         Optional<RestoreMarker> marker = RestoreMarker.in(directory);
         if (marker.isEmpty()) {
@@ -98,7 +79,7 @@ public final class TargetDirectory {
                     "'" + directory + "' holds an unfinished restore that was begun with other options",
                     "run it again as it was begun, " + begun(marker.get().onto()));
         }
-        return marker.get().isOf(ours) ? Start.INTERRUPTED : Start.OTHER_BACKUP;
+        return marker.get().isOf(ours) ? DirectoryState.INTERRUPTED : DirectoryState.OTHER_BACKUP;
     }
 
     private static String begun(RestoreRequest.Onto onto) {
@@ -114,20 +95,21 @@ public final class TargetDirectory {
      *
      * @param system the system identifier of the backup
      */
-    static Start startOverStopped(
+    static DirectoryState startOverStopped(
             Path directory,
             RestoreMarker ours,
             @Nullable RestoreMarker before,
             SystemIdentifier system,
             OldCluster old) {
-        if (!Files.isDirectory(directory) || firstEntry(directory).isEmpty()) {
+        if (!Files.isDirectory(directory)
+                || RenamedCluster.firstEntry(directory).isEmpty()) {
             return startIn(directory, ours, before);
         }
         requireNoServer(directory, old);
         requireOwner(directory, directory);
         if (Files.exists(directory.resolve(PgControl.PATH), LinkOption.NOFOLLOW_LINKS)) {
             requireSystem(directory, system);
-            return Start.STOPPED_CLUSTER;
+            return DirectoryState.STOPPED_CLUSTER;
         }
         RestoreMarker marker = RestoreMarker.in(directory)
                 .orElseThrow(() -> new RefusedForSafety(
@@ -136,17 +118,17 @@ public final class TargetDirectory {
         if (!marker.equals(before)) {
             requireUnfinished(directory, marker, ours);
         }
-        return Start.STOPPED_CLUSTER;
+        return DirectoryState.STOPPED_CLUSTER;
     }
 
     /**
      * Decides the same if the directory may hold the cluster itself, which will be renamed ({@code --in-place}). A server may
      * still run there while the plan is made.
      */
-    static Start startInPlace(
+    static DirectoryState startInPlace(
             Path directory, RestoreMarker ours, @Nullable RestoreMarker before, SystemIdentifier system) {
         if (!Files.isDirectory(directory)
-                || firstEntry(directory).isEmpty()
+                || RenamedCluster.firstEntry(directory).isEmpty()
                 || !RenamedCluster.isClusterIn(directory)) {
             return startIn(directory, ours, before);
         }
@@ -155,7 +137,7 @@ public final class TargetDirectory {
             requireSystem(directory, system);
         }
         RenamedCluster.requireRenamable(directory);
-        return Start.FRESH;
+        return DirectoryState.FRESH;
     }
 
     private static void requireSystem(Path directory, SystemIdentifier system) {
@@ -241,15 +223,5 @@ public final class TargetDirectory {
     /** Returns the number of the user who runs the restore. */
     static int ownUser() throws IOException {
         return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    }
-
-    static Optional<String> firstEntry(Path directory) {
-        try (DirectoryStream<Path> entries =
-                Files.newDirectoryStream(directory, entry -> !RenamedCluster.isIgnored(entry))) {
-            Iterator<Path> entry = entries.iterator();
-            return entry.hasNext() ? Optional.of(String.valueOf(entry.next().getFileName())) : Optional.empty();
-        } catch (IOException e) {
-            throw new RefusedForSafety("cannot look into '" + directory + "': " + e.getMessage(), e);
-        }
     }
 }

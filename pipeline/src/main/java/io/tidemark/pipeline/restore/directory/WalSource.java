@@ -7,7 +7,6 @@ import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.plan.PlacesPlanner;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import java.io.IOException;
@@ -52,7 +51,7 @@ record WalSource(Path directory, @Nullable Path cluster, Age age) {
         if (present) {
             add(all, new WalSource(RestoredPaths.WAL.under(root), root, Age.PRESENT));
         }
-        Path mapped = request.locations().get(PlacesPlanner.WAL);
+        Path mapped = request.locations().get(RestoreRequest.WAL);
         if (!present && mapped != null && RestoreMarker.in(mapped).isEmpty()) {
             add(all, new WalSource(mapped, null, Age.PRESENT));
         }
@@ -68,7 +67,7 @@ record WalSource(Path directory, @Nullable Path cluster, Age age) {
         for (Path directory : around) {
             addSetAside(all, directory, present ? Age.EARLIER : Age.RENAMED);
         }
-        for (Path kept : newestFirst(StoppedCluster.directoryForWal(root))) {
+        for (Path kept : newestFirst(keptBeside(root))) {
             add(all, new WalSource(kept, null, Age.EARLIER));
         }
         return List.copyOf(all.values());
@@ -120,6 +119,11 @@ record WalSource(Path directory, @Nullable Path cluster, Age age) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted(Comparator.reverseOrder()).toList();
         }
+    }
+
+    /** Returns the directory in which {@code --delta} keeps the WAL of the clusters that it has written over. */
+    static Path keptBeside(Path root) {
+        return root.resolveSibling(root.getFileName() + ".wal");
     }
 
     static boolean isUnfinishedDelta(Path root) {

@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.restore.directory;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -12,10 +13,10 @@ import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.tde.CaptureReader;
@@ -23,6 +24,7 @@ import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +39,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -52,7 +53,7 @@ public final class WalSurvey {
     private final WalSegmentSize size;
     private final Map<TimelineId, StoredHistory> known;
     private final OldKeys keys;
-    private final Scheduler files;
+
     private final UnarchivedWal found;
     private boolean first = true;
 
@@ -75,40 +76,38 @@ public final class WalSurvey {
         this.backup = backup;
         this.size = backup.cluster().segmentSize();
         this.known = new HashMap<>(histories);
-        this.files = files;
+
         this.found = new UnarchivedWal(size, files);
     }
 
     /** Fails with {@link RefusedForSafety} if the old cluster and the repository have different WAL under one name. */
-    public Mono<UnarchivedWal> run() {
+    public UnarchivedWal run() {
         if (request.onto() == RestoreRequest.Onto.NOTHING && request.old().walFrom() == null) {
-            return Mono.just(found);
+            return found;
         }
         CaptureReader captures = new CaptureReader(repository.objects(), stored.system());
-        return Mono.fromCallable(() -> WalSource.of(request, TargetDirectory.resolved(request.directory())))
-                .subscribeOn(files)
-                .flatMapIterable(sources -> sources)
-                .transform(inTurn(
-                        source -> keys.of(source, backup.cluster(), captures)
-                                .publishOn(files)
-                                .flatMap(own ->
-                                        Mono.fromCallable(() -> add(WalListing.of(source, backup.cluster(), own))))
-                                .onErrorComplete(why -> why instanceof IOException && isLeftAlone(source)),
-                        1))
-                .concatMapIterable(unproven -> unproven)
-                .collectList()
-                .delayUntil(unproven ->
-                        Mono.fromCallable(() -> LastUses.addTo(found)).subscribeOn(files))
-                .flatMapIterable(unproven -> unproven)
-                .transform(inTurn(this::compare, 1))
-                .then(Mono.just(found))
-                .onErrorMap(
-                        IOException.class,
-                        e -> new RefusedForSafety(
-                                "cannot look at the WAL of the old cluster: " + SystemWords.of(e),
-                                "--in-place " + OldCluster.Consent.WITHOUT_OLD_WAL
-                                        + " restores what the repository has, and leaves that WAL alone",
-                                e));
+        List<Unproven> unproven = new ArrayList<>();
+        try {
+            for (WalSource source : WalSource.of(request, TargetDirectory.resolved(request.directory()))) {
+                try {
+                    unproven.addAll(
+                            add(WalListing.of(source, backup.cluster(), keys.of(source, backup.cluster(), captures))));
+                } catch (IOException e) {
+                    if (!isLeftAlone(source)) {
+                        throw e;
+                    }
+                }
+            }
+            LastUses.addTo(found);
+        } catch (IOException e) {
+            throw new RefusedForSafety(
+                    "cannot look at the WAL of the old cluster: " + SystemWords.of(e),
+                    "--in-place " + OldCluster.Consent.WITHOUT_OLD_WAL
+                            + " restores what the repository has, and leaves that WAL alone",
+                    e);
+        }
+        unproven.forEach(this::compare);
+        return found;
     }
 
     /**
@@ -325,30 +324,30 @@ public final class WalSurvey {
     }
 
     /** A server that was set back, as by a snapshot, writes other WAL under names that are archived already. */
-    private Mono<Void> compare(Unproven one) {
+    private void compare(Unproven one) {
         Set<Boolean> matches = new HashSet<>();
-        return new SegmentRecords(
-                        one.segment(),
-                        size,
-                        TimelineHistory.assumed(one.segment().timeline()),
-                        WalReader.MAIN_DATA_BYTES)
-                .read(
-                        new StoredSegments(repository.objects(), stored.system()).content(one.segment(), size),
-                        record -> matches.add(Fingerprint.of(record).equals(one.last())))
-                .then(Mono.fromSupplier(() -> matches.equals(Set.of(false))))
-                // Other checks report a segment that the repository cannot deliver.
-                .onErrorReturn(SourceLost::isWhy, false)
-                .filter(differs -> differs)
-                .publishOn(files)
-                .doOnNext(differs -> {
-                    one.listing().segments().values().stream()
-                            .filter(file -> !one.listing().isArchived(file))
-                            .forEach(file -> keep(one.listing(), file));
-                    conflict(
-                            requireNonNull(one.listing().segments().get(one.segment())),
-                            "the server was set back, or two servers wrote the same timeline");
-                })
-                .then();
+        try {
+            awaitDone(new SegmentRecords(
+                            one.segment(),
+                            size,
+                            TimelineHistory.assumed(one.segment().timeline()),
+                            WalReader.MAIN_DATA_BYTES)
+                    .read(
+                            new StoredSegments(repository.objects(), stored.system()).content(one.segment(), size),
+                            record -> matches.add(Fingerprint.of(record).equals(one.last()))));
+        } catch (StoreException | TidemarkException | CryptoException unreadable) {
+            // Other checks report a segment that the repository cannot deliver.
+            return;
+        }
+        if (matches.equals(Set.of(false))) {
+            WalListing listing = one.listing();
+            listing.segments().values().stream()
+                    .filter(file -> !listing.isArchived(file))
+                    .forEach(file -> keep(listing, file));
+            conflict(
+                    requireNonNull(listing.segments().get(one.segment())),
+                    "the server was set back, or two servers wrote the same timeline");
+        }
     }
 
     private void conflict(Path file, String cause) {

@@ -17,7 +17,6 @@ import io.tidemark.pipeline.catalog.manifest.PageList;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreFailure;
 import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.tde.FileChange;
@@ -48,7 +47,7 @@ public final class FileRestorer {
     private final ChunkReader chunks;
     private final ChunkMemory memory = ChunkMemory.outsideHeap();
     private final PresentPages present;
-    private final Restore.Reading reading;
+    private final RangeReading reading;
     private final int blockSize;
     private final Supplier<PageDigests> pageDigests;
     private final Scheduler cpu;
@@ -60,7 +59,7 @@ public final class FileRestorer {
     /** @param storedBytesOfStep after how many stored bytes the progress counts one more step */
     public FileRestorer(
             ChunkReader chunks,
-            Restore.Reading reading,
+            RangeReading reading,
             int blockSize,
             Supplier<PageDigests> pageDigests,
             Scheduler cpu,

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.pipeline.catalog.manifest.FileMode;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,12 +45,12 @@ public final class SafeDirectory {
             StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
 
     private final Path base;
-    private final TargetDirectory.Start start;
+    private final DirectoryState start;
     private final WritingGate gate;
     private final FileMode smallFiles;
 
     /** Makes files that only their owner can read, and is not part of a running restore. */
-    public SafeDirectory(Path base, TargetDirectory.Start start) {
+    public SafeDirectory(Path base, DirectoryState start) {
         this(base, start, new WritingGate(), new FileMode(0600));
     }
 
@@ -59,7 +58,7 @@ public final class SafeDirectory {
      * @param gate no file is changed any more when this gate is shut
      * @param smallFiles the mode of files that {@link #write} makes
      */
-    public SafeDirectory(Path base, TargetDirectory.Start start, WritingGate gate, FileMode smallFiles) {
+    public SafeDirectory(Path base, DirectoryState start, WritingGate gate, FileMode smallFiles) {
         this.base = base;
         this.start = start;
         this.gate = gate;
@@ -163,7 +162,7 @@ public final class SafeDirectory {
 
     /** @throws IOException if the file exists already, or if a part of the path is no directory */
     OpenFile create(FilePath path) throws IOException {
-        return gate.through(() -> opened(path, start == TargetDirectory.Start.FRESH ? NEW : OVER));
+        return gate.through(() -> opened(path, start == DirectoryState.FRESH ? NEW : OVER));
     }
 
     private OpenFile opened(FilePath path, Set<OpenOption> options) throws IOException {
@@ -171,10 +170,10 @@ public final class SafeDirectory {
         SecureDirectoryStream<Path> parent = parentOf(file);
         try {
             Path name = file.getFileName();
-            if (start != TargetDirectory.Start.FRESH) {
+            if (start != DirectoryState.FRESH) {
                 requireFileOrNothing(parent, name, path);
             }
-            if (start == TargetDirectory.Start.STOPPED_CLUSTER && hasOtherName(file)) {
+            if (start == DirectoryState.STOPPED_CLUSTER && hasOtherName(file)) {
                 parent.deleteFile(name);
             }
             SeekableByteChannel channel =
@@ -192,7 +191,7 @@ public final class SafeDirectory {
      * snapshot stays as it is.
      */
     OpenFile reuse(FilePath path, long size) throws IOException {
-        if (start != TargetDirectory.Start.STOPPED_CLUSTER) {
+        if (start != DirectoryState.STOPPED_CLUSTER) {
             return create(path);
         }
         return gate.through(() -> {
@@ -225,8 +224,7 @@ public final class SafeDirectory {
 
     /** Writes a small file over one that this restore has made. */
     public void replace(FilePath path, byte[] content) throws IOException {
-        try (OpenFile file =
-                new SafeDirectory(base, TargetDirectory.Start.INTERRUPTED, gate, smallFiles).create(path)) {
+        try (OpenFile file = new SafeDirectory(base, DirectoryState.INTERRUPTED, gate, smallFiles).create(path)) {
             fill(file, content);
         }
     }
@@ -294,7 +292,7 @@ public final class SafeDirectory {
 
     private void makeDirectory(Path directory) throws IOException {
         boolean there = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
-        boolean mayBe = start != TargetDirectory.Start.FRESH || directory.equals(base);
+        boolean mayBe = start != DirectoryState.FRESH || directory.equals(base);
         if (there && mayBe && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             setMode(directory, OWNER_DIRECTORY);
             return;
@@ -306,7 +304,7 @@ public final class SafeDirectory {
     public void createLink(FilePath path, Path target) throws IOException {
         Path link = path.under(base);
         requireRealParents(link);
-        if (start != TargetDirectory.Start.FRESH && Files.isSymbolicLink(link)) {
+        if (start != DirectoryState.FRESH && Files.isSymbolicLink(link)) {
             Files.delete(link);
         }
         Files.createSymbolicLink(link, target);

@@ -72,7 +72,7 @@ public final class HistoryChoice {
 
     private Mono<StoredHistory> history(Restorable system, TimelineId timeline, List<StoredContent> contents) {
         Optional<StoredContent> asked = contents.stream()
-                .filter(content -> request.branches().stream().anyMatch(name -> name.isOf(content)))
+                .filter(content -> request.branches().stream().anyMatch(content::isNamed))
                 .findFirst();
         synchronized (this) {
             if (asked.isPresent()) {

@@ -72,6 +72,17 @@ public final class SpanSearch {
                 .map(system -> new SpanSearch(source, system));
     }
 
+    /**
+     * Returns the period to which one cluster can be restored.
+     *
+     * @param system null for the cluster with the newest backup
+     * @return empty if the repository has nothing of the cluster. Fails as the store does, and if a restore could not decide
+     *     between timelines
+     */
+    public static Optional<Span> spanOf(RestoreSource source, @Nullable SystemIdentifier system) {
+        return of(source, system).map(SpanSearch::span);
+    }
+
     private static String newestLabel(Restorable system) {
         return system.inventory().manifests().isEmpty()
                 ? ""

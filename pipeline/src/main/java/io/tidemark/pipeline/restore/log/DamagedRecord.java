@@ -1,21 +1,22 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import reactor.core.publisher.Mono;
 
 /**
  * A damaged WAL record on the way to the target. PostgreSQL takes such a record for the end of the WAL. It would then promote
@@ -23,42 +24,42 @@ import reactor.core.publisher.Mono;
  */
 public final class DamagedRecord {
     private final ReplayedLog log;
-    private final RestorePlan.Draft draft;
+    private final Draft draft;
     private final Lsn damage;
     private final Lsn segment;
 
     /** @param damage where the record begins. It lies before the end of what recovery replays */
-    public DamagedRecord(ReplayedLog log, RestorePlan.Draft draft, Lsn damage) {
-        WalSegmentSize size = draft.segmentSize();
-        this.log = log;
+    public DamagedRecord(Draft draft, Lsn damage) {
+        this.log = draft.log();
         this.draft = draft;
         this.damage = damage;
-        this.segment = damage.alignedDown(size.bytes());
+        this.segment = damage.alignedDown(draft.segmentSize().bytes());
     }
 
     /**
      * Fails with {@link IntegrityFailed} if the target lies after the damaged record. The error names the last transaction that
      * can be reached.
      */
-    public Mono<Void> requireTarget(RestoreRequest request) {
-        return endsInSegment()
-                .flatMap(ends -> isReachedBefore(request, ends)
-                        .filter(reached -> !reached)
-                        .flatMap(behind -> last(ends).flatMap(last -> Mono.error(refused(last)))));
+    public void requireTarget(RestoreRequest request) {
+        List<LastTransaction.End> ends = endsInSegment();
+        if (!isReachedBefore(request, ends)) {
+            throw refused(
+                    ends.isEmpty()
+                            ? new LastTransaction(log, draft.backup(), segment).find()
+                            : ends.get(ends.size() - 1));
+        }
     }
 
     /** Returns the transactions that ended in the damaged segment before the damaged record. */
-    private Mono<List<LastTransaction.End>> endsInSegment() {
-        return Mono.defer(() -> {
-            List<LastTransaction.End> ends = new ArrayList<>();
-            return log.records(file(), record -> {
-                        Lsn lsn = record.start().lsn();
-                        if (record.resourceManager().equals(RmgrId.XACT) && lsn.isBefore(damage)) {
-                            RecordTime.of(record).ifPresent(time -> ends.add(new LastTransaction.End(lsn, time)));
-                        }
-                    })
-                    .then(Mono.just(ends));
-        });
+    private List<LastTransaction.End> endsInSegment() {
+        List<LastTransaction.End> ends = new ArrayList<>();
+        awaitDone(log.records(file(), record -> {
+            Lsn lsn = record.start().lsn();
+            if (record.resourceManager().equals(RmgrId.XACT) && lsn.isBefore(damage)) {
+                RecordTime.of(record).ifPresent(time -> ends.add(new LastTransaction.End(lsn, time)));
+            }
+        }));
+        return ends;
     }
 
     private WalSegmentName file() {
@@ -69,28 +70,21 @@ public final class DamagedRecord {
      * Returns whether recovery to a time ends before the damage: PostgreSQL ends it at the first later transaction. Other
      * targets that lie before the damage are found without this.
      */
-    private Mono<Boolean> isReachedBefore(RestoreRequest request, List<LastTransaction.End> ends) {
+    private boolean isReachedBefore(RestoreRequest request, List<LastTransaction.End> ends) {
         if (!(request.target() instanceof RecoveryTarget.Time target)) {
-            return Mono.just(false);
+            return false;
         }
         Instant passed = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE
                 ? target.time()
                 : target.time().minusNanos(1);
         return ends.stream().anyMatch(end -> end.time().isAfter(passed))
-                ? Mono.just(true)
-                : log.search(
+                || await(log.search(
                                 draft.backup().redo(),
                                 segment,
                                 LogSpan.Order.NEWEST_FIRST,
                                 facts -> facts.ends() != null
                                         && facts.ends().to().isAfter(passed))
-                        .hasElements();
-    }
-
-    private Mono<LastTransaction.End> last(List<LastTransaction.End> ends) {
-        return ends.isEmpty()
-                ? new LastTransaction(log, draft.backup(), segment).find()
-                : Mono.just(ends.get(ends.size() - 1));
+                        .hasElements());
     }
 
     private IntegrityFailed refused(LastTransaction.End last) {

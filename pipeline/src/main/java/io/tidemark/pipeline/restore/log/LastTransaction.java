@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -71,12 +73,9 @@ public final class LastTransaction {
         }
     }
 
-    /**
-     * Emits the last transaction since the backup began. If there is none, emits the position and time of the backup. The WAL is
-     * searched only once.
-     */
-    Mono<End> find() {
-        return last;
+    /** Returns the last transaction since the backup began, or else the position and time of the backup. The WAL is searched only once. */
+    End find() {
+        return await(last);
     }
 
     private Mono<End> search() {
@@ -90,14 +89,13 @@ public final class LastTransaction {
                 .defaultIfEmpty(new End(backup.redo(), backup.stop().time()));
     }
 
-    /** Emits the last transaction. Empty if none has ended since the backup, or if the WAL cannot be read. */
-    public Mono<Optional<End>> known() {
-        return !backup.redo().isBefore(end)
-                ? Mono.just(Optional.empty())
-                : find().filter(found -> !found.lsn().equals(backup.redo()))
-                        .map(Optional::of)
-                        .onErrorResume(SourceLost::isWhy, why -> Mono.empty())
-                        .defaultIfEmpty(Optional.empty());
+    /** Returns the last transaction. Empty if none has ended since the backup, or if the WAL cannot be read. */
+    public Optional<End> known() {
+        return ifReadable().filter(found -> !found.lsn().equals(backup.redo()));
+    }
+
+    private Optional<End> ifReadable() {
+        return backup.redo().isBefore(end) ? awaitOptional(last.onErrorComplete(SourceLost::isWhy)) : Optional.empty();
     }
 
     /**
@@ -136,57 +134,45 @@ public final class LastTransaction {
         }
     }
 
-    /**
-     * Emits the latest time in the WAL. All that was committed before this time is in the WAL. Empty if no record has a time.
-     */
-    public Mono<Instant> knownUntil() {
-        return log.search(
-                        backup.redo(),
-                        end,
-                        LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.latestTime().isPresent())
-                .next()
-                .map(found -> found.facts().latestTime().orElseThrow());
+    /** Returns the latest time in the WAL. All that was committed before this time is in the WAL. Empty if no record has a time. */
+    public Optional<Instant> knownUntil() {
+        return awaitOptional(log.search(
+                                backup.redo(),
+                                end,
+                                LogSpan.Order.NEWEST_FIRST,
+                                facts -> facts.latestTime().isPresent())
+                        .next())
+                .flatMap(found -> found.facts().latestTime());
     }
 
     /**
-     * Emits a time up to which the WAL has every commit. The records are asked only if the target is later than that.
+     * Returns a time up to which the WAL has every commit. The records are asked only if the target is later than that.
      *
      * @param known such a time that is known from the last segment; null if there is none
      */
-    public Mono<Optional<Instant>> completeUntil(RecoveryTarget target, @Nullable Instant known) {
+    public @Nullable Instant completeUntil(RecoveryTarget target, @Nullable Instant known) {
         if (!backup.redo().isBefore(end) || !(target instanceof RecoveryTarget.Time time)) {
-            return Mono.just(Optional.ofNullable(known));
+            return known;
         }
         Instant first = known == null || known.isBefore(backup.stop().time())
                 ? backup.stop().time()
                 : known;
-        return (time.time().isAfter(first) ? knownUntil().filter(first::isBefore) : Mono.<Instant>empty())
-                .defaultIfEmpty(first)
-                .map(Optional::of);
+        return time.time().isAfter(first) ? knownUntil().filter(first::isBefore).orElse(first) : first;
     }
 
-    /** Emits the last transaction if the target's time is later than the time up to which the WAL is complete. */
-    public Mono<Optional<End>> nearest(RecoveryTarget target, @Nullable Instant archived) {
-        return archived != null
+    /** Returns the last transaction if the target's time is later than the time up to which the WAL is complete. Null otherwise. */
+    public @Nullable End nearest(RecoveryTarget target, @Nullable Instant complete) {
+        return complete != null
                         && target instanceof RecoveryTarget.Time time
-                        && time.time().isAfter(archived)
-                ? find().map(Optional::of)
-                : Mono.just(Optional.empty());
+                        && time.time().isAfter(complete)
+                ? find()
+                : null;
     }
 
-    /**
-     * Emits the transaction that replaces the target's time. Empty if a later transaction ends recovery, or if this is not
-     * known.
-     */
-    public Mono<Optional<End>> replacementFor(RestoreRequest request) {
-        if (!backup.redo().isBefore(end) || !(request.target() instanceof RecoveryTarget.Time)) {
-            return Mono.just(Optional.empty());
-        }
-        return find().filter(last -> log.unread().isEmpty())
-                .filter(last -> last.replacesTargetOf(request))
-                .map(Optional::of)
-                .onErrorResume(SourceLost::isWhy, why -> Mono.just(Optional.empty()))
-                .defaultIfEmpty(Optional.empty());
+    /** Returns the transaction that replaces the target's time. Empty if a later transaction ends recovery, or if this is not known. */
+    public Optional<End> replacementFor(RestoreRequest request) {
+        return request.target() instanceof RecoveryTarget.Time
+                ? ifReadable().filter(found -> log.unread().isEmpty() && found.replacesTargetOf(request))
+                : Optional.empty();
     }
 }

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,10 +9,9 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.TransactionEnd;
 import io.tidemark.pipeline.catalog.names.CatalogFiles;
 import io.tidemark.pipeline.catalog.names.CatalogLog;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
-import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -60,9 +59,9 @@ public final class ReplayedDatabases {
         }
     }
 
-    public ReplayedDatabases(RestorePlan.Draft draft) {
-        Lsn end = draft.wal().end(draft.segmentSize());
-        this.log = ReplayedLog.of(draft);
+    public ReplayedDatabases(Draft draft) {
+        Lsn end = draft.walEnd();
+        this.log = draft.log();
         this.redo = draft.backup().redo();
         this.stop = draft.stop().position().orElse(draft.until().isBefore(end) ? draft.until() : end);
     }
@@ -72,43 +71,43 @@ public final class ReplayedDatabases {
      *
      * @param map the backup's {@code global/pg_filenode.map}
      */
-    public Mono<Changes> find(byte[] map) {
+    public Changes find(byte[] map) {
         CatalogFiles files = new CatalogFiles(Set.of(NamingCatalog.DATABASE));
         files.addMap(0, ByteBuffer.wrap(map));
         CatalogLog catalogs = new CatalogLog(wal());
-        return catalogs.stored()
-                .flatMap(stored -> catalogs.completed(stored, files, any -> true))
-                .flatMapIterable(all -> all)
-                .doOnNext(found -> found.facts().databaseRemovals().stream()
-                        // Without a transaction ID, the database was only moved to another tablespace.
-                        .filter(removal -> removal.xid() != 0 && isReplayed(removal.lsn()))
-                        .forEach(removal -> dropped.add(removal.database())))
-                .flatMapIterable(found -> found.facts().names())
-                .filter(named -> named.change().catalog() == NamingCatalog.DATABASE && isReplayed(named.lsn()))
-                .transform(inTurn(this::takeIfCommitted))
-                .then(Mono.defer(() -> log.unread()
-                        .map(Mono::<Changes>error)
-                        .orElseGet(() -> Mono.just(new Changes(names, dropped, templates)))));
+        for (CatalogLog.Inspected found : await(catalogs.completed(await(catalogs.stored()), files, any -> true))) {
+            for (LogFacts.DatabaseRemoval removal : found.facts().databaseRemovals()) {
+                // Without a transaction ID, the database was only moved to another tablespace.
+                if (removal.xid() != 0 && isReplayed(removal.lsn())) {
+                    dropped.add(removal.database());
+                }
+            }
+            for (LogFacts.Named named : found.facts().names()) {
+                if (named.change().catalog() == NamingCatalog.DATABASE
+                        && isReplayed(named.lsn())
+                        && isCommitted(named)) {
+                    names.put(named.change().row().oid(), named.change().row().name());
+                }
+            }
+        }
+        log.requireAllRead();
+        return new Changes(names, dropped, templates);
     }
 
     private boolean isReplayed(Lsn lsn) {
         return !lsn.isBefore(redo) && lsn.isBefore(stop);
     }
 
-    private Mono<Void> takeIfCommitted(LogFacts.Named named) {
-        CatalogRow row = named.change().row();
+    private boolean isCommitted(LogFacts.Named named) {
         TransactionEnd ends = new TransactionEnd(named.xid());
-        Consumer<WalRecord> reading = ends.andThen(this::takeTemplate);
-        return log.search(
-                        named.lsn(),
-                        stop,
-                        LogSpan.Order.OLDEST_FIRST,
-                        facts -> facts.xids() != null && facts.xids().least() <= named.xid())
-                .transform(inTurn(found -> log.records(found.segment(), reading).then(Mono.fromSupplier(ends::own)), 1))
-                .next()
+        Flux<ReplayedLog.Found> segments = log.search(
+                named.lsn(),
+                stop,
+                LogSpan.Order.OLDEST_FIRST,
+                facts -> facts.xids() != null && facts.xids().least() <= named.xid());
+        return log.readUntil(segments, ends.andThen(this::takeTemplate), ends::own)
                 .filter(end -> end.how() != TransactionEnd.How.ROLLED_BACK && isReplayed(end.lsn()))
-                .doOnNext(end -> names.put(row.oid(), row.name()))
-                .then();
+                .isPresent();
     }
 
     /** Source: PostgreSQL 15 to 19, commands/dbcommands_xlog.h, xl_dbase_create_file_copy_rec. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
@@ -15,7 +16,6 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.directory.UnarchivedWal;
 import io.tidemark.pipeline.restore.history.Restorable;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalReader;
@@ -29,6 +29,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -53,11 +56,6 @@ public final class ReplayedLog {
         this.size = size;
         this.path = path;
         this.archived = new ArchivedLog(source.objects(), stored, size);
-    }
-
-    /** Returns the WAL that a plan goes along. */
-    public static ReplayedLog of(RestorePlan.Draft draft) {
-        return new ReplayedLog(draft.source(), draft.system(), draft.segmentSize(), draft.path(), draft.branch());
     }
 
     /** The part of this WAL that is in the repository. */
@@ -87,12 +85,18 @@ public final class ReplayedLog {
     }
 
     /** Returns why a segment could not be read during a search. Empty if all could. */
-    public Optional<Throwable> unread() {
+    public Optional<? extends RuntimeException> unread() {
         return archived.firstUnreadable(
-                        segment -> true,
-                        "on the way to the target",
-                        "what lies before can be restored: --lsn with a position in an earlier segment")
-                .map(Throwable.class::cast);
+                segment -> true,
+                "on the way to the target",
+                "what lies before can be restored: --lsn with a position in an earlier segment");
+    }
+
+    /** Fails if a segment could not be read during a search. */
+    void requireAllRead() {
+        unread().ifPresent(why -> {
+            throw why;
+        });
     }
 
     /**
@@ -111,6 +115,18 @@ public final class ReplayedLog {
                         file(segment).concatWith(file(next(segment)).onErrorComplete(ObjectMissing.class)),
                         records,
                         movedCatalogs);
+    }
+
+    /**
+     * Reads the records of one segment after the other, until they have given a result.
+     *
+     * @param result asked after each segment; null to go on
+     */
+    <T> Optional<T> readUntil(Publisher<Found> segments, Consumer<WalRecord> records, Supplier<@Nullable T> result) {
+        return awaitOptional(Flux.from(segments)
+                .transform(
+                        inTurn(found -> records(found.segment(), records).then(Mono.<T>fromSupplier(result::get)), 1))
+                .next());
     }
 
     WalSegmentSize segmentSize() {

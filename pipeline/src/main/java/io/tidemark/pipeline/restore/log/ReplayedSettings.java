@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -11,13 +14,14 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.SourceLost;
-import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,7 +56,7 @@ public final class ReplayedSettings {
      */
     private static final long MOST_ASKED = 8192;
 
-    private final RestorePlan.Draft draft;
+    private final Draft draft;
     private final WalSegmentSize size;
     private final StoredSegments stored;
     private final AtomicBoolean tde = new AtomicBoolean();
@@ -61,10 +65,10 @@ public final class ReplayedSettings {
     private final AtomicLong unknown = new AtomicLong();
     private final AtomicReference<@Nullable Lsn> damage = new AtomicReference<>();
 
-    public ReplayedSettings(RestorePlan.Draft draft) {
+    public ReplayedSettings(Draft draft) {
         this.draft = draft;
         this.size = draft.segmentSize();
-        this.stored = ReplayedLog.of(draft).stored();
+        this.stored = draft.log().stored();
     }
 
     /**
@@ -95,23 +99,25 @@ public final class ReplayedSettings {
     }
 
     /**
-     * Reads the facts of all segments that recovery replays. One subscription.
+     * Reads the facts of all segments that recovery replays. One use.
      *
      * @param control the backup's {@code pg_control}, which has the values at the time of the backup
      */
-    public Mono<Found> find(Mono<byte[]> control) {
-        return control.map(file -> PgControl.standbySettings(ByteBuffer.wrap(file), "pg_control of the backup"))
-                // the restore then reads the files from another repository, or fails itself
-                .onErrorResume(SourceLost::isWhy, why -> Mono.just(StandbySettings.NONE))
-                .flatMap(atBackup -> segments()
-                        .take(MOST_ASKED)
-                        .filter(segment -> !draft.system().unarchived().has(segment))
-                        .flatMap(this::of, AT_ONCE, 1)
-                        .reduce(atBackup, StandbySettings::or)
-                        .map(highest -> new Found(highest, unknown.get() + notAsked(), damage.get()))
-                        .onErrorResume(
-                                SourceLost::isWhy,
-                                why -> Mono.just(new Found(atBackup, draft.wal().segments(), null))));
+    public Found find(Mono<byte[]> control) {
+        // Without the file, the restore reads all files from another repository, or fails itself.
+        StandbySettings atBackup =
+                await(control.map(file -> PgControl.standbySettings(ByteBuffer.wrap(file), "pg_control of the backup"))
+                        .onErrorReturn(SourceLost::isWhy, StandbySettings.NONE));
+        try {
+            StandbySettings highest = await(segments()
+                    .take(MOST_ASKED)
+                    .filter(segment -> !draft.system().unarchived().has(segment))
+                    .flatMap(this::of, AT_ONCE, 1)
+                    .reduce(atBackup, StandbySettings::or));
+            return new Found(highest, unknown.get() + notAsked(), damage.get());
+        } catch (StoreException | TidemarkException | CryptoException unreadable) {
+            return new Found(atBackup, draft.wal().segments(), null);
+        }
     }
 
     private Lsn first() {
@@ -197,7 +203,7 @@ public final class ReplayedSettings {
     /**
      * Returns whether the plan goes on without this segment. If it is damaged, other checks report it, or recovery finds it.
      */
-    private static boolean isSkipped(Throwable error) {
+    static boolean isSkipped(Throwable error) {
         return SourceLost.isWhy(error) && !(error instanceof StoreUnavailable);
     }
 }

@@ -1,20 +1,17 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.SourceLost;
-import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.sinks.StoreUnavailable;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds the record at which recovery stops, in the same way for every kind of target. It reads the segment with the target, and
@@ -48,44 +45,48 @@ public final class StopSearch {
         this.first = backup.redo().alignedDown(size);
     }
 
-    /** Emits once. WAL that is damaged is left to other checks, but a store that does not answer is an error. */
-    public Mono<RecoveryStop> find() {
+    /** WAL that is damaged is left to other checks, but a store that does not answer is an error. */
+    public RecoveryStop find() {
         if (!first.isBefore(end)) {
-            return Mono.just(RecoveryStop.UNKNOWN);
+            return RecoveryStop.UNKNOWN;
         }
-        return segmentOfTarget()
-                .flatMap(segment -> oldestDrop(segment).flatMap(xid -> around(segment, xid)))
-                .map(StopReading::stop)
-                .onErrorResume(why -> SourceLost.isWhy(why) && !(why instanceof StoreUnavailable), why -> Mono.empty())
-                .defaultIfEmpty(RecoveryStop.UNKNOWN);
-    }
-
-    /** Emits the beginning of the segment in which recovery stops, or else of the last one. */
-    private Mono<Lsn> segmentOfTarget() {
-        Mono<Lsn> position = switch (request.target().kind()) {
-            case LSN -> Mono.just(((RecoveryTarget.Position) request.target()).lsn());
-            case IMMEDIATE -> Mono.just(backup.stop().lsn());
-            case TIME -> {
-                StopReading reading = reading();
-                yield log.search(
-                                first,
-                                end,
-                                LogSpan.Order.OLDEST_FIRST,
-                                facts -> facts.ends() != null
-                                        && reading.isPast(facts.ends().to()))
-                        .next()
-                        .map(this::start);
+        try {
+            Lsn segment = target().filter(end::isAfter).orElse(end.plus(-1)).alignedDown(size);
+            return around(segment).stop();
+        } catch (RuntimeException why) {
+            if (!ReplayedSettings.isSkipped(why)) {
+                throw why;
             }
-            case LATEST, XID, NAME -> Mono.empty();
-        };
-        return position.filter(end::isAfter).defaultIfEmpty(end.plus(-1)).map(lsn -> lsn.alignedDown(size));
+            return RecoveryStop.UNKNOWN;
+        }
     }
 
-    /** Emits the lowest transaction ID of those that remove a database's files in this segment or soon after it. */
-    private Mono<OptionalLong> oldestDrop(Lsn segment) {
+    /** Returns a position in the segment in which recovery stops. Empty if it goes on to the end. */
+    private Optional<Lsn> target() {
+        StopReading reading = reading();
+        return switch (request.target().kind()) {
+            case LSN -> Optional.of(((RecoveryTarget.Position) request.target()).lsn());
+            case IMMEDIATE -> Optional.of(backup.stop().lsn());
+            case TIME ->
+                firstStart(log.search(
+                        first,
+                        end,
+                        LogSpan.Order.OLDEST_FIRST,
+                        facts -> facts.ends() != null
+                                && reading.isPast(facts.ends().to())));
+            case LATEST, XID, NAME -> Optional.empty();
+        };
+    }
+
+    private Optional<Lsn> firstStart(Flux<ReplayedLog.Found> segments) {
+        return awaitOptional(segments.next()).map(this::start);
+    }
+
+    /** Returns the lowest transaction ID of those that remove a database's files in this segment or soon after it. */
+    private Optional<Long> oldestDrop(Lsn segment) {
         Lsn limit = segment.plus((long) MOST_SEGMENTS * size);
         AtomicInteger checkpoints = new AtomicInteger();
-        return log.search(
+        return awaitOptional(log.search(
                         before(segment, 1),
                         limit.isBefore(end) ? limit : end,
                         LogSpan.Order.OLDEST_FIRST,
@@ -96,40 +97,39 @@ public final class StopSearch {
                 .flatMapIterable(found -> found.facts().databaseRemovals())
                 .map(LogFacts.DatabaseRemoval::xid)
                 .filter(xid -> xid != 0)
-                .reduce(Math::min)
-                .map(OptionalLong::of)
-                .defaultIfEmpty(OptionalLong.empty());
+                .reduce(Math::min));
     }
 
     /** Reads from the last segment that has a commit, and that is older than the drop, up to the target. */
-    private Mono<StopReading> around(Lsn segment, OptionalLong drop) {
+    private StopReading around(Lsn segment) {
+        Optional<Long> drop = oldestDrop(segment);
+        if (drop.isEmpty()) {
+            StopReading near = read(segment, segment);
+            if (near.hasCommit()) {
+                return near;
+            }
+        }
         Lsn earliest = before(segment, MOST_SEGMENTS);
-        Mono<StopReading> further = log.search(
-                        earliest,
-                        segment,
-                        LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.ends() != null
-                                && facts.ends().commits() > 0
-                                && (drop.isEmpty()
-                                        || facts.xids() != null && facts.xids().greatest() < drop.getAsLong()))
-                .next()
-                .map(this::start)
-                .defaultIfEmpty(earliest)
-                .flatMap(from -> read(from, segment));
-        return drop.isPresent()
-                ? further
-                : read(segment, segment).filter(StopReading::hasCommit).switchIfEmpty(further);
+        Optional<Lsn> from = firstStart(log.search(
+                earliest,
+                segment,
+                LogSpan.Order.NEWEST_FIRST,
+                facts -> facts.ends() != null
+                        && facts.ends().commits() > 0
+                        && (drop.isEmpty()
+                                || facts.xids() != null && facts.xids().greatest() < drop.get())));
+        return read(from.orElse(earliest), segment);
     }
 
     /** Reads one more segment if recovery does not stop in the last one: no record may begin there after the target. */
-    private Mono<StopReading> read(Lsn from, Lsn last) {
+    private StopReading read(Lsn from, Lsn last) {
         StopReading reading = reading();
-        return Flux.range(0, (int) (last.distanceFrom(from) / size) + 2)
-                .map(number -> from.plus((long) number * size))
-                .transform(inTurn(at -> at.isBefore(end) && !reading.isReached()
-                        ? log.records(log.segmentAt(at), reading)
-                        : Mono.<WalEnd>empty()))
-                .then(Mono.just(reading));
+        for (Lsn at = from;
+                !at.isAfter(last.plus(size)) && at.isBefore(end) && !reading.isReached();
+                at = at.plus(size)) {
+            awaitDone(log.records(log.segmentAt(at), reading));
+        }
+        return reading;
     }
 
     private StopReading reading() {

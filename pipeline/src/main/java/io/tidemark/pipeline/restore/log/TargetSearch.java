@@ -1,8 +1,11 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.TransactionEnd;
 import io.tidemark.pipeline.catalog.log.TransactionEnd.End;
@@ -18,10 +21,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds the WAL record at which recovery stops, if the target is a transaction or a restore point. Only the WAL tells where
@@ -58,57 +61,53 @@ public final class TargetSearch {
     }
 
     /**
-     * Emits where the record begins. Empty if there is none; {@link #refusal} then says more. Fails with {@link
-     * RefusedForSafety} if recovery would give another result than the user expects.
+     * Returns where the record begins. Empty if there is none; {@link #refusal} then says more.
+     *
+     * @throws RefusedForSafety if recovery would give another result than the user expects
      */
-    public Mono<Lsn> find(RecoveryTarget target) {
+    public Optional<Lsn> find(RecoveryTarget target) {
         if (target instanceof RecoveryTarget.Transaction transaction) {
             return end(transaction.xid())
-                    .switchIfEmpty(Mono.defer(() -> endAsSubtransaction(transaction.xid())))
+                    .or(() -> endAsSubtransaction(transaction.xid()))
                     .map(TargetSearch::requireCommitted);
         }
-        return target instanceof RecoveryTarget.Name name ? restorePoint(name.name()) : Mono.empty();
+        return target instanceof RecoveryTarget.Name name ? restorePoint(name.name()) : Optional.empty();
     }
 
     /** Searches from the newest backup on first, because transaction numbers repeat after four billion. */
-    private Mono<End> end(long xid) {
-        return Flux.range(0, redos.size())
-                .transform(inTurn(i -> end(xid, redos.get(i), i == 0 ? end : redos.get(i - 1)), 1))
-                .next();
-    }
-
-    private Mono<End> end(long xid, Lsn from, Lsn until) {
-        return Mono.defer(() -> {
+    private Optional<End> end(long xid) {
+        Lsn until = end;
+        for (Lsn redo : redos) {
             TransactionEnd ends = new TransactionEnd(xid);
-            return log.search(from, until, LogSpan.Order.OLDEST_FIRST, facts -> mayHaveEnded(xid, facts))
-                    .transform(
-                            inTurn(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1))
-                    .next()
-                    .doOnTerminate(() -> {
-                        wrote = wrote == null ? ends.wrote() : wrote;
-                        nearest = nearest == null ? ends.nearest() : nearest;
-                    });
-        });
+            Optional<End> own = log.readUntil(
+                    log.search(redo, until, LogSpan.Order.OLDEST_FIRST, facts -> mayHaveEnded(xid, facts)),
+                    ends,
+                    ends::own);
+            wrote = wrote == null ? ends.wrote() : wrote;
+            nearest = nearest == null ? ends.nearest() : nearest;
+            if (own.isPresent()) {
+                return own;
+            }
+            until = redo;
+        }
+        return Optional.empty();
     }
 
     /**
      * Finds the commit of a subtransaction. PostgreSQL gives a number of its own to what is written after a savepoint. This
      * number appears only in the commit of the whole transaction, which may come much later.
      */
-    private Mono<End> endAsSubtransaction(long xid) {
-        Lsn from = wrote;
-        if (from == null) {
-            return Mono.empty();
+    private Optional<End> endAsSubtransaction(long xid) {
+        if (wrote == null) {
+            return Optional.empty();
         }
+        Flux<ReplayedLog.Found> segments = log.search(
+                wrote,
+                end,
+                LogSpan.Order.OLDEST_FIRST,
+                facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS));
         TransactionEnd ends = new TransactionEnd(xid);
-        return log.search(
-                        from,
-                        end,
-                        LogSpan.Order.OLDEST_FIRST,
-                        facts -> facts.ends() != null || facts.isCut(LogFacts.Part.ENDS))
-                .take(MOST_READ)
-                .transform(inTurn(found -> log.records(found.segment(), ends).then(Mono.fromSupplier(ends::own)), 1))
-                .next();
+        return log.readUntil(segments.take(MOST_READ), ends, ends::own);
     }
 
     private static boolean mayHaveEnded(long xid, LogFacts facts) {
@@ -133,48 +132,26 @@ public final class TargetSearch {
         };
     }
 
-    private Mono<Lsn> restorePoint(String name) {
-        return points(LogSpan.Order.OLDEST_FIRST, name)
-                .filter(point -> point.name().equals(name))
-                .collectList()
-                .flatMap(found -> switch (found.size()) {
-                    case 0 -> Mono.empty();
-                    case 1 -> Mono.just(found.get(0).lsn());
-                    default -> Mono.error(several(name, found));
-                });
-    }
-
-    /**
-     * @param name the name to find. Null for the known restore points of all names; segments whose facts are not complete are
-     *     not read then
-     */
-    private Flux<LogFacts.RestorePoint> points(LogSpan.Order order, @Nullable String name) {
-        return log.search(
-                        first(),
-                        end,
-                        order,
-                        facts -> name == null
-                                ? !facts.restorePoints().isEmpty()
-                                : facts.isCut(LogFacts.Part.RESTORE_POINTS)
-                                        || facts.restorePoints().stream()
-                                                .anyMatch(point -> point.name().equals(name)))
-                .transform(inTurn(
-                        found -> name != null && found.facts().isCut(LogFacts.Part.RESTORE_POINTS)
-                                ? read(found)
-                                : Flux.fromIterable(found.facts().restorePoints()),
-                        1));
-    }
-
-    private Flux<LogFacts.RestorePoint> read(ReplayedLog.Found segment) {
-        return Flux.defer(() -> {
-            List<LogFacts.RestorePoint> points = new ArrayList<>();
-            return log.records(segment.segment(), record -> {
-                        if (MainData.of(record) instanceof XlogData.RestorePoint point) {
-                            points.add(new LogFacts.RestorePoint(record.start().lsn(), point.time(), point.name()));
-                        }
-                    })
-                    .thenMany(Flux.fromIterable(points));
+    private Optional<Lsn> restorePoint(String name) {
+        List<LogFacts.RestorePoint> points = new ArrayList<>();
+        LogQuestion named = facts -> facts.isCut(LogFacts.Part.RESTORE_POINTS)
+                || facts.restorePoints().stream().anyMatch(point -> point.name().equals(name));
+        awaitEach(log.search(first(), end, LogSpan.Order.OLDEST_FIRST, named), found -> {
+            if (!found.facts().isCut(LogFacts.Part.RESTORE_POINTS)) {
+                points.addAll(found.facts().restorePoints());
+                return;
+            }
+            awaitDone(log.records(found.segment(), record -> {
+                if (MainData.of(record) instanceof XlogData.RestorePoint point) {
+                    points.add(new LogFacts.RestorePoint(record.start().lsn(), point.time(), point.name()));
+                }
+            }));
         });
+        points.removeIf(point -> !point.name().equals(name));
+        if (points.size() > 1) {
+            throw several(name, points);
+        }
+        return points.stream().map(LogFacts.RestorePoint::lsn).findFirst();
     }
 
     private Lsn first() {
@@ -195,59 +172,51 @@ public final class TargetSearch {
                                 .collect(Collectors.joining(" or ")));
     }
 
-    /** Fails with the reason why {@link #find} found nothing, and with targets that can be reached. */
-    public Mono<Lsn> refusal(RecoveryTarget target) {
-        return Mono.defer(() -> {
-            Throwable unread = log.unread().orElse(null);
-            if (unread != null) {
-                return Mono.error(unread);
-            }
-            return target instanceof RecoveryTarget.Transaction transaction
-                    ? noEnd(transaction.xid()).flatMap(Mono::error)
-                    : noPoint(target).flatMap(Mono::error);
-        });
+    /** Returns the reason why {@link #find} found nothing, with targets that can be reached. Fails if a segment could not be read. */
+    public RefusedForSafety refusal(RecoveryTarget target) {
+        log.requireAllRead();
+        return target instanceof RecoveryTarget.Transaction transaction ? noEnd(transaction.xid()) : noPoint(target);
     }
 
-    private Mono<RefusedForSafety> noEnd(long xid) {
+    private RefusedForSafety noEnd(long xid) {
         String message = "transaction " + xid
                 + (wrote != null
                         ? " has no end in the archived WAL: it was still open, or the server crashed"
                         : " is not in the archived WAL from " + first() + " to " + end);
-        return Mono.justOrEmpty(nearest)
-                .switchIfEmpty(Mono.defer(() -> before(xid)))
-                .map(near -> new RefusedForSafety(
-                        message,
-                        "the nearest before it: --xid " + near.xid() + ", which was committed at "
-                                + TargetTime.setting(near.time())))
-                .defaultIfEmpty(new RefusedForSafety(message, "--latest restores all that there is"));
+        return new RefusedForSafety(
+                message,
+                Optional.ofNullable(nearest)
+                        .or(() -> before(xid))
+                        .map(near -> "the nearest before it: --xid " + near.xid() + ", which was committed at "
+                                + TargetTime.setting(near.time()))
+                        .orElse("--latest restores all that there is"));
     }
 
     /** Returns the last commit with a lower number, if no segment has numbers as high as this. */
-    private Mono<End> before(long xid) {
-        return log.search(
+    private Optional<End> before(long xid) {
+        LogQuestion lower = facts -> facts.ends() != null
+                && facts.ends().commits() > 0
+                && facts.xids() != null
+                && facts.xids().least() < xid;
+        TransactionEnd ends = new TransactionEnd(xid);
+        return log.readUntil(
+                log.search(first(), end, LogSpan.Order.NEWEST_FIRST, lower).next(), ends, ends::nearest);
+    }
+
+    /** Names only the restore points that the facts have: no segment is read for a hint. */
+    private RefusedForSafety noPoint(RecoveryTarget target) {
+        List<String> others = awaitList(log.search(
                         first(),
                         end,
                         LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.ends() != null
-                                && facts.ends().commits() > 0
-                                && facts.xids() != null
-                                && facts.xids().least() < xid)
-                .next()
-                .flatMap(found -> {
-                    TransactionEnd ends = new TransactionEnd(xid);
-                    return log.records(found.segment(), ends).then(Mono.fromSupplier(ends::nearest));
-                });
-    }
-
-    private Mono<RefusedForSafety> noPoint(RecoveryTarget target) {
-        return points(LogSpan.Order.NEWEST_FIRST, null)
+                        facts -> !facts.restorePoints().isEmpty())
+                .concatMapIterable(found -> found.facts().restorePoints(), 1)
                 .take(MOST_TOLD)
-                .map(point -> "--name " + ShellWord.of(point.name()) + " (" + TargetTime.setting(point.time()) + ")")
-                .collectList()
-                .map(others -> new RefusedForSafety(
-                        target.describe(ZoneOffset.UTC) + " is not in the archived WAL from " + first() + " to " + end,
-                        others.isEmpty()
-                                ? "there is no restore point at all: give a --time, or restore all that there is: --latest"
-                                : "the last ones are: " + String.join(", ", others)));
+                .map(point -> "--name " + ShellWord.of(point.name()) + " (" + TargetTime.setting(point.time()) + ")"));
+        return new RefusedForSafety(
+                target.describe(ZoneOffset.UTC) + " is not in the archived WAL from " + first() + " to " + end,
+                others.isEmpty()
+                        ? "there is no restore point at all: give a --time, or restore all that there is: --latest"
+                        : "the last ones are: " + String.join(", ", others));
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -66,12 +68,12 @@ public final class WalAsFound {
      *
      * @param from segments that end before this position are not needed
      */
-    public Mono<WalAsFound> look(Collection<CatalogName> names, Lsn from, WalSegmentSize size) {
-        return Flux.fromIterable(names)
-                .filter(name -> segment(name).end(size).isAfter(from))
-                .flatMapSequential(this::look, AT_ONCE, 1)
-                .doOnNext(looked -> take(looked, size))
-                .then(Mono.just(this));
+    public void look(Collection<CatalogName> names, Lsn from, WalSegmentSize size) {
+        awaitEach(
+                Flux.fromIterable(names)
+                        .filter(name -> segment(name).end(size).isAfter(from))
+                        .flatMapSequential(this::look, AT_ONCE, 1),
+                looked -> take(looked, size));
     }
 
     private Mono<Looked> look(CatalogName name) {
@@ -121,20 +123,17 @@ public final class WalAsFound {
      * Opens the beginning of each segment, to see whether the keys fit.
      *
      * @param needed some of {@link #segments}
-     * @return fails with {@link KeysFailed} if the keys of a segment cannot be had, and with {@link IntegrityFailed} if they do
-     *     not fit
+     * @throws KeysFailed if the keys of a segment cannot be had
+     * @throws IntegrityFailed if they do not fit
      */
-    public Mono<Void> requireOpen(List<WalSegmentName> needed) {
-        return Mono.using(
-                this::keys,
-                keys -> Flux.fromIterable(needed)
-                        .flatMapSequential(segment -> closed(segment, keys), AT_ONCE, 1)
-                        .collectList()
-                        .flatMap(closed -> closed.isEmpty() ? Mono.empty() : Mono.error(refused(closed))));
-    }
-
-    private AsFoundKeys keys() {
-        return new AsFoundKeys(new CaptureReader(source.objects(), system), principals);
+    public void requireOpen(List<WalSegmentName> needed) {
+        try (AsFoundKeys keys = new AsFoundKeys(new CaptureReader(source.objects(), system), principals)) {
+            List<Closed> closed = awaitList(
+                    Flux.fromIterable(needed).flatMapSequential(segment -> closed(segment, keys), AT_ONCE, 1));
+            if (!closed.isEmpty()) {
+                throw refused(closed);
+            }
+        }
     }
 
     /** A segment, and why none of its objects can be opened. */

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -93,22 +93,12 @@ final class ClusterReader {
     /**
      * Fails if the repository has no backup that can be used, or if it has several clusters and the request does not say which.
      */
-    Mono<StoredCluster> read() {
-        return sequential(() -> Restorable.of(source))
-                .map(this::systemOf)
-                .flatMap(system -> Mono.zip(
-                        headers(system).collectList(),
-                        histories(system),
-                        (backups, known) -> new StoredCluster(system, backups, known)))
-                .doOnNext(this::requireBackup);
-    }
-
-    /** Returns one line for each backup and history file that was left out. */
-    List<String> notes() {
-        return notes;
-    }
-
-    private void requireBackup(StoredCluster cluster) {
+    StoredCluster read() {
+        Restorable system = systemOf(Restorable.of(source));
+        StoredCluster cluster = await(Mono.zip(
+                headers(system).collectList(),
+                histories(system),
+                (backups, known) -> new StoredCluster(system, backups, known)));
         if (cluster.backups().isEmpty()) {
             throw unusable.isEmpty()
                     ? new RefusedForSafety(
@@ -116,6 +106,12 @@ final class ClusterReader {
                             String.join("; ", notes))
                     : unusable.get(0);
         }
+        return cluster;
+    }
+
+    /** Returns one line for each backup and history file that was left out. */
+    List<String> notes() {
+        return notes;
     }
 
     private Restorable systemOf(List<Restorable> systems) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -14,7 +15,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.OldDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.log.ReplayedSettings;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
@@ -28,6 +28,7 @@ import io.tidemark.pipeline.restore.tde.KeyPlan;
 import io.tidemark.pipeline.restore.tde.KeyPreparation;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
+import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
@@ -38,14 +39,13 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -57,8 +57,21 @@ final class KeyPlanning {
     private final KeyChoice choice;
     private final KeySources sources;
     private final Clock clock;
+    private final Draft draft;
+    private final ManifestSurvey survey;
+    private final SmallFiles files;
+    private final Map<FilePath, Mono<StoredFile>> storedRings = new ConcurrentHashMap<>();
 
-    KeyPlanning(RestoreRequest request, KeySources sources, Clock clock) {
+    KeyPlanning(
+            RestoreRequest request,
+            Draft draft,
+            ManifestSurvey survey,
+            SmallFiles files,
+            KeySources sources,
+            Clock clock) {
+        this.draft = draft;
+        this.survey = survey;
+        this.files = files;
         this.request = request;
         this.choice = request.keys();
         this.sources = sources;
@@ -87,24 +100,24 @@ final class KeyPlanning {
      *
      * @param settings has read the facts of the archived WAL
      */
-    Mono<Outcome> plan(RestorePlan.Draft draft, ManifestSurvey survey, SmallFiles files, ReplayedSettings settings) {
+    Outcome plan(ReplayedSettings settings) {
         LaterKeySearch search = new LaterKeySearch(request, draft);
         boolean known = survey.encrypted().isKnown();
-        return (known ? Mono.just(true) : search.hasCaptures())
-                .flatMap(captured -> (captured || settings.hasSeenPgTde() ? search.inAllWal() : search.inOldWal())
-                        .doOnNext(replay -> requireRewritable(replay, draft.asFound()))
-                        .flatMap(replay -> captured
-                                        || replay.firstRecord() != null
-                                        || draft.system()
-                                                .unarchived()
-                                                .keyFilesOfCluster()
-                                                .hasKeys()
-                                ? uncaptured(survey, files).flatMap(inBackup -> search.files(replay, inBackup))
-                                : Mono.empty())
-                        .flatMap(later -> known || needsKeys(later)
-                                ? withKeys(draft, survey, files, later)
-                                : withoutKeys(draft, files, later.replay().firstRecord(), captured))
-                        .switchIfEmpty(Mono.defer(() -> withoutKeys(draft, files, null, captured))));
+        boolean captured = known || search.hasCaptures();
+        ReplayedKeys replay = captured || settings.hasSeenPgTde() ? search.inAllWal() : search.inOldWal();
+        requireRewritable(replay, draft.asFound());
+        if (!captured
+                && replay.firstRecord() == null
+                && !draft.system().unarchived().keyFilesOfCluster().hasKeys()) {
+            return withoutKeys(null, captured);
+        }
+        StoredText text = files.text();
+        Map<String, byte[]> uncaptured = new HashMap<>();
+        survey.uncapturedKeyFiles().forEach(file -> uncaptured.put(file.path().name(), await(text.bytes(file))));
+        LaterKeyFiles later = search.files(replay, TdeFiles.of(uncaptured, Instant.EPOCH));
+        return known || needsKeys(later)
+                ? withKeys(later)
+                : withoutKeys(later.replay().firstRecord(), captured);
     }
 
     private boolean needsKeys(LaterKeyFiles later) {
@@ -113,90 +126,62 @@ final class KeyPlanning {
                 || (later.encryptsWal() && request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER);
     }
 
-    private static Mono<TdeFiles> uncaptured(ManifestSurvey survey, SmallFiles files) {
-        StoredText text = files.text();
-        return Flux.fromIterable(survey.uncapturedKeyFiles())
-                .transform(inTurn(
-                        file -> text.bytes(file)
-                                .map(bytes -> Map.entry(file.path().name(), bytes)),
-                        1))
-                .collectMap(Map.Entry::getKey, Map.Entry::getValue)
-                .map(contents -> TdeFiles.of(contents, Instant.EPOCH));
-    }
-
     /** @param record where a record of pg_tde is replayed; null if none is. With its library alone, pg_tde logs each new relation */
-    private Mono<Outcome> withoutKeys(
-            RestorePlan.Draft draft, SmallFiles files, @Nullable Lsn record, boolean captured) {
+    private Outcome withoutKeys(@Nullable Lsn record, boolean captured) {
         if (!choice.equals(KeyChoice.ORIGINS)) {
-            return Mono.error(new UsageError(
+            throw new UsageError(
                     "--principal-key, --new-internal-keys and --plain-wal are for clusters that pg_tde encrypts, and backup "
-                            + draft.backup().label() + " has no keys of it"));
+                            + draft.backup().label() + " has no keys of it");
         }
-        return record == null
-                ? Mono.just(new Outcome(null, List.of(), List.of(), captured))
-                : files.configuration()
-                        .map(texts -> ServerLibraries.adding(draft.backup(), texts))
-                        .map(libraries -> new Outcome(null, libraries.settings(), libraries.notes(), captured));
+        if (record == null) {
+            return new Outcome(null, List.of(), List.of(), captured);
+        }
+        ServerLibraries libraries = ServerLibraries.adding(draft.backup(), await(files.configuration()));
+        return new Outcome(null, libraries.settings(), libraries.notes(), captured);
     }
 
-    private Mono<Outcome> withKeys(
-            RestorePlan.Draft draft, ManifestSurvey survey, SmallFiles files, LaterKeyFiles later) {
+    private Outcome withKeys(LaterKeyFiles later) {
         if (!survey.encrypted().isKnown()) {
             survey.addKeyFiles();
         }
         KeyPreparation.Replayed replayed = new KeyPreparation.Replayed(
-                begin(draft, survey),
+                begin(),
                 draft.backup().redo(),
                 draft.backup().stop().lsn(),
                 later,
                 ReplayedTablespaces.inOwnWal(request, survey));
-        Function<FilePath, Mono<StoredFile>> stored = storedFiles(draft);
-        CopyRings rings = rings(stored, files.text());
+        Path root = request.directory().toAbsolutePath().normalize();
+        StoredText text = files.text();
+        CopyRings rings = new CopyRings(
+                root, path -> storedRing(path).flatMap(text::bytes), path -> presentRing(path.under(root)));
         KeyPreparation preparation = new KeyPreparation(
                 survey.encrypted(), choice, sources, draft.backup().cluster(), replayed, rings, clock);
-        return preparation
-                .plan(new CaptureReader(draft.source().objects(), draft.system().system()))
-                .delayUntil(keys -> Flux.fromIterable(keys.unwantedRings())
-                        .transform(inTurn(stored::apply, 1))
-                        .doOnNext(survey::leaveOut))
-                .flatMap(keys -> files.configuration()
-                        .publishOn(sources.files())
-                        .map(texts -> planned(preparation, keys, survey, later.replay(), texts)));
+        KeyPlan keys = preparation.plan(
+                new CaptureReader(draft.source().objects(), draft.system().system()));
+        keys.unwantedRings().forEach(ring -> awaitOptional(storedRing(ring)).ifPresent(survey::leaveOut));
+        return planned(preparation, keys, later.replay(), await(files.configuration()));
     }
 
     /** Few clusters have a key ring in their data directory, and these have one. Then the manifest is read once more. */
-    private static Function<FilePath, Mono<StoredFile>> storedFiles(RestorePlan.Draft draft) {
-        Map<FilePath, Mono<StoredFile>> found = new ConcurrentHashMap<>();
-        return path -> found.computeIfAbsent(
+    private Mono<StoredFile> storedRing(FilePath path) {
+        return storedRings.computeIfAbsent(
                 path,
-                ring -> new CatalogReader(draft.source())
-                        .manifest(draft.system().system(), draft.backup().label())
+                ring -> draft.manifest()
                         .ofType(StoredFile.class)
                         .filter(file -> file.path().equals(ring))
                         .next()
                         .cache());
     }
 
-    private CopyRings rings(Function<FilePath, Mono<StoredFile>> stored, StoredText text) {
-        Path root = request.directory().toAbsolutePath().normalize();
-        return new CopyRings(
-                root,
-                path -> stored.apply(path).flatMap(text::bytes),
-                path -> request.onto() != RestoreRequest.Onto.STOPPED_CLUSTER
-                        ? Mono.empty()
-                        : Mono.fromCallable(() -> Files.isRegularFile(path.under(root))
-                                        ? Files.readAllBytes(path.under(root))
-                                        : null)
-                                .subscribeOn(sources.files()));
+    /** Empty unless the restore writes over a cluster that has this file. */
+    private Mono<byte[]> presentRing(Path file) {
+        return request.onto() != RestoreRequest.Onto.STOPPED_CLUSTER
+                ? Mono.empty()
+                : Mono.fromCallable(() -> Files.isRegularFile(file) ? Files.readAllBytes(file) : null)
+                        .subscribeOn(sources.files());
     }
 
-    /** Blocks. */
-    private Outcome planned(
-            KeyPreparation preparation,
-            KeyPlan keys,
-            ManifestSurvey survey,
-            ReplayedKeys replay,
-            List<String> configuration) {
+    private Outcome planned(KeyPreparation preparation, KeyPlan keys, ReplayedKeys replay, List<String> configuration) {
         boolean known = survey.encrypted().isKnown();
         ServerLibraries libraries = known && replay.firstRecord() == null
                 ? ServerLibraries.of(survey.header(), configuration)
@@ -224,7 +209,7 @@ final class KeyPlanning {
                 new PlannedKeys(preparation, keys, List.copyOf(notes)),
                 settings,
                 notes,
-                keys.wal() == KeyPlan.Wal.PLAIN_AS_ON_ORIGIN);
+                keys.wal() == WalOnDisk.PLAIN_AS_ON_ORIGIN);
     }
 
     /** Returns the configuration files of the cluster whose place the restored one takes. Blocks. */
@@ -266,7 +251,7 @@ final class KeyPlanning {
     }
 
     /** Returns the beginning of the first segment that the server has or fetches. */
-    private static WalLocation begin(RestorePlan.Draft draft, ManifestSurvey survey) {
+    private WalLocation begin() {
         WalSegmentSize size = draft.segmentSize();
         WalSegmentName first = Stream.of(
                         Stream.of(draft.wal().first()),

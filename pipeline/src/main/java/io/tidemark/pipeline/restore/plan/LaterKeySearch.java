@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -7,7 +9,6 @@ import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.UnarchivedWal;
-import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -20,30 +21,30 @@ import reactor.core.publisher.Mono;
 /** Finds out what happened to pg_tde between the backup and the target: in the WAL, in later captures, and in the old cluster. */
 final class LaterKeySearch {
     private final RestoreRequest request;
-    private final RestorePlan.Draft draft;
+    private final Draft draft;
     private final WalSegmentSize size;
     private final StoredSegments stored;
     private final UnarchivedWal unarchived;
     private final CaptureReader captures;
 
-    LaterKeySearch(RestoreRequest request, RestorePlan.Draft draft) {
+    LaterKeySearch(RestoreRequest request, Draft draft) {
         this.request = request;
         this.draft = draft;
         this.size = draft.segmentSize();
-        this.stored = ReplayedLog.of(draft).stored();
+        this.stored = draft.log().stored();
         this.unarchived = draft.system().unarchived();
         this.captures =
                 new CaptureReader(draft.source().objects(), draft.system().system());
     }
 
-    /** Emits whether the repository has any key files of pg_tde. This costs a cluster without pg_tde one request. */
-    Mono<Boolean> hasCaptures() {
-        return captures.all().hasElements();
+    /** Returns whether the repository has any key files of pg_tde. This costs a cluster without pg_tde one request. */
+    boolean hasCaptures() {
+        return await(captures.all().hasElements());
     }
 
     /** Returns the position after the last record that recovery reads. */
     Lsn end() {
-        Lsn wal = draft.wal().end(size);
+        Lsn wal = draft.walEnd();
         Lsn until = draft.until().isBefore(wal) ? draft.until() : wal;
         return draft.stop()
                 .position()
@@ -53,41 +54,41 @@ final class LaterKeySearch {
     }
 
     /** Searches all WAL that recovery replays. */
-    Mono<ReplayedKeys> inAllWal() {
+    ReplayedKeys inAllWal() {
         return since(draft.backup().redo());
     }
 
     /** Searches only the WAL from the first segment on that the repository does not have. */
-    Mono<ReplayedKeys> inOldWal() {
+    ReplayedKeys inOldWal() {
         WalSegmentName archived = draft.archivedThrough();
         return since(archived == null ? draft.backup().redo() : archived.end(size));
     }
 
     /** The restored {@code pg_wal} also gets old segments after the target, and must not have them in plain. */
-    private Mono<ReplayedKeys> since(Lsn from) {
-        return (draft.wal().through() == null
-                        ? Mono.just(ReplayedKeys.NONE)
-                        : new KeysOfReplay(stored, size, unarchived)
-                                .between(draft.path().history(), from, end()))
-                .map(found -> found.orEncrypted(unarchived.firstEncrypted()));
+    private ReplayedKeys since(Lsn from) {
+        ReplayedKeys found = draft.wal().through() == null
+                ? ReplayedKeys.NONE
+                : await(new KeysOfReplay(stored, size, unarchived)
+                        .between(draft.path().history(), from, end()));
+        return found.orEncrypted(unarchived.firstEncrypted());
     }
 
     /** @param inBackup the key files of a backup that has no capture */
-    Mono<LaterKeyFiles> files(ReplayedKeys replay, TdeFiles inBackup) {
+    LaterKeyFiles files(ReplayedKeys replay, TdeFiles inBackup) {
         WalSegmentName through = draft.wal().through();
         boolean replaces = request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER;
-        return Mono.zip(
-                        at(replay.encrypted()),
-                        at(through == null ? null : draft.path().segmentAt(end().plus(-1), size)),
-                        at(replaces ? through : null))
-                .map(found -> new LaterKeyFiles(
-                        inBackup,
-                        found.getT1(),
-                        found.getT2(),
-                        replaces ? List.of(unarchived.keyFilesOfCluster(), found.getT3()) : List.of(found.getT2()),
-                        replay,
-                        draft.backup().timeline(),
-                        draft.path().timeline()));
+        var found = await(Mono.zip(
+                at(replay.encrypted()),
+                at(through == null ? null : draft.path().segmentAt(end().plus(-1), size)),
+                at(replaces ? through : null)));
+        return new LaterKeyFiles(
+                inBackup,
+                found.getT1(),
+                found.getT2(),
+                replaces ? List.of(unarchived.keyFilesOfCluster(), found.getT3()) : List.of(found.getT2()),
+                replay,
+                draft.backup().timeline(),
+                draft.path().timeline());
     }
 
     /** Emits the key files that the server had when it archived a segment; none if they are not known. */

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -7,7 +9,6 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.server.SmallConfiguration;
 import io.tidemark.pipeline.restore.tde.EncryptedFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * What a plan needs to know about a backup, found by reading the manifest once. Files are counted and not kept, so memory grows
@@ -34,6 +34,8 @@ public final class ManifestSurvey {
     static final FilePath VERSION = FilePath.of("PG_VERSION");
     /** Each database has one directory. No cluster has as many databases. */
     private static final int MAX_DIRECTORIES = 1 << 18;
+
+    private static final Set<String> CONFIGURATION = Set.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf");
 
     private static final int MAX_NAMED = 20;
     private static final int MAX_SHARED = 4096;
@@ -67,9 +69,11 @@ public final class ManifestSurvey {
     private boolean version;
     private boolean autoConf;
 
-    /** Emits once, after the checksum at the end of the manifest was verified. */
-    static Mono<ManifestSurvey> of(Flux<ManifestLine> lines) {
-        return lines.collect(ManifestSurvey::new, ManifestSurvey::accept).doOnNext(ManifestSurvey::requireWhole);
+    /** Returns after the checksum at the end of the manifest was verified. */
+    static ManifestSurvey of(Flux<ManifestLine> lines) {
+        ManifestSurvey survey = await(lines.collect(ManifestSurvey::new, ManifestSurvey::accept));
+        survey.requireWhole();
+        return survey;
     }
 
     public ManifestLine.Header header() {
@@ -187,9 +191,9 @@ public final class ManifestSurvey {
     }
 
     /** Returns how much room the files take if some databases come back without their data. */
-    long bytesOnDisk(DatabaseChoice databases) {
+    long bytesOnDisk(Set<Long> emptyDatabases) {
         return bytes
-                - databases.leftOut().keySet().stream()
+                - emptyDatabases.stream()
                         .mapToLong(database -> bytesOfDatabases.getOrDefault(database, 0L))
                         .sum();
     }
@@ -256,7 +260,7 @@ public final class ManifestSurvey {
         if (isReplaced(entry)) {
             return;
         }
-        if (entry instanceof ManifestLine.StoredLink link && SmallConfiguration.isName(path)) {
+        if (entry instanceof ManifestLine.StoredLink link && isConfiguration(path)) {
             configurationLinks.put(path, link.target().toPath());
         }
         if (!RestoredPaths.isRestored(entry)) {
@@ -267,7 +271,7 @@ public final class ManifestSurvey {
         }
         requireOwnName(path);
         count(path, 1);
-        if (SmallConfiguration.isName(path)) {
+        if (isConfiguration(path)) {
             configurationNames.add(path);
         }
         if (entry instanceof ManifestLine.StoredDirectory directory) {
@@ -301,6 +305,10 @@ public final class ManifestSurvey {
             throw new IntegrityFailed("'" + path + "' is nothing that PostgreSQL puts behind the link '" + link
                     + "': it is not restored");
         }
+    }
+
+    private static boolean isConfiguration(FilePath path) {
+        return path.isAtTop() && CONFIGURATION.contains(path.name());
     }
 
     private void count(FilePath path, int more) {

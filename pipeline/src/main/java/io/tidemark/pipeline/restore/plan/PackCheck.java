@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitEach;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -9,16 +9,12 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectStore;
-import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Checks that the repository has every pack of a backup, in the length that the manifest says. Lists objects and opens none.
@@ -28,32 +24,18 @@ final class PackCheck {
 
     private PackCheck() {}
 
-    /**
-     * Completes if all packs are there. Otherwise {@link IntegrityFailed} names those that are missing or have another length.
-     */
-    static Mono<Void> run(ObjectStore store, SystemIdentifier system, Collection<ManifestLine.Pack> packs) {
-        Set<BackupLabel> labels = packs.stream().map(ManifestLine.Pack::label).collect(Collectors.toSet());
-        return Flux.fromIterable(labels)
-                .transform(inTurn(label -> store.list(ObjectNames.packPrefix(system, label))))
-                .collect(HashMap<String, Long>::new, PackCheck::remember)
-                .doOnNext(lengths -> compare(store, system, packs, lengths))
-                .then();
-    }
-
-    private static void remember(Map<String, Long> lengths, StoredObject object) {
-        boolean pack = ObjectNames.parse(object.name())
-                .filter(name -> name.kind() == CatalogName.Kind.PACK)
-                .isPresent();
-        if (pack) {
-            lengths.put(object.name().value(), object.sizeBytes());
+    /** Fails with {@link IntegrityFailed}, which names the packs that are missing or have another length. */
+    static void run(ObjectStore store, SystemIdentifier system, Collection<ManifestLine.Pack> packs) {
+        Map<String, Long> lengths = new HashMap<>();
+        for (BackupLabel label : packs.stream().map(ManifestLine.Pack::label).collect(Collectors.toSet())) {
+            awaitEach(store.list(ObjectNames.packPrefix(system, label)), object -> {
+                if (ObjectNames.parse(object.name())
+                        .filter(name -> name.kind() == CatalogName.Kind.PACK)
+                        .isPresent()) {
+                    lengths.put(object.name().value(), object.sizeBytes());
+                }
+            });
         }
-    }
-
-    private static void compare(
-            ObjectStore store,
-            SystemIdentifier system,
-            Collection<ManifestLine.Pack> packs,
-            Map<String, Long> lengths) {
         List<String> faults = new ArrayList<>();
         for (ManifestLine.Pack pack : packs) {
             String name = ObjectNames.pack(system, pack.label(), pack.number()).value();

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
@@ -23,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * for the scheduler of files.
  */
 public final class PlacesPlanner {
-    /**
-     * The name by which the user maps {@code pg_wal}. A base backup does not say whether {@code pg_wal} lay elsewhere on the
-     * origin.
-     */
-    public static final Path WAL = Path.of("pg_wal");
 
     private static final FileMode PRIVATE = new FileMode(0700);
 
@@ -65,7 +61,7 @@ public final class PlacesPlanner {
                 mode = tablespace.mode();
             }
         }
-        Path byName = link.path().equals(RestoredPaths.WAL) ? unused.remove(WAL) : null;
+        Path byName = link.path().equals(RestoredPaths.WAL) ? unused.remove(RestoreRequest.WAL) : null;
         Path mapped = byName == null ? unused.remove(origin) : byName;
         Path wanted = mapped == null ? origin : mapped;
         requireApart(link.path(), wanted.normalize());
@@ -76,7 +72,7 @@ public final class PlacesPlanner {
 
     private void addWal(@Nullable Path present) {
         Path byPlace = present == null ? null : unused.remove(present);
-        Path named = unused.remove(WAL);
+        Path named = unused.remove(RestoreRequest.WAL);
         Path wanted = named != null ? named : byPlace != null ? byPlace : present;
         if (wanted != null) {
             requireApart(RestoredPaths.WAL, wanted.normalize());

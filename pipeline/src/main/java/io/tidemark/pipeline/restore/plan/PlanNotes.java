@@ -5,7 +5,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
-import io.tidemark.pipeline.restore.directory.TargetDirectory;
+import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.server.SmallConfiguration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,16 +15,12 @@ final class PlanNotes {
     private PlanNotes() {}
 
     static List<String> of(
-            RestoreRequest request,
-            RestorePlan.Draft draft,
-            ManifestSurvey survey,
-            TargetDirectory.Start start,
-            KeptFiles kept) {
+            RestoreRequest request, Draft draft, ManifestSurvey survey, DirectoryState start, KeptFiles kept) {
         List<String> notes = new ArrayList<>();
         Header backup = draft.backup();
-        if (start == TargetDirectory.Start.INTERRUPTED) {
+        if (start == DirectoryState.INTERRUPTED) {
             notes.add("an interrupted restore of this backup is there: its files are written again");
-        } else if (start == TargetDirectory.Start.OTHER_BACKUP) {
+        } else if (start == DirectoryState.OTHER_BACKUP) {
             notes.add("an interrupted restore of another backup is there: what it has written is removed first");
         }
         if (survey.badBlocks() > 0) {
@@ -92,7 +88,7 @@ final class PlanNotes {
         };
     }
 
-    private static List<String> aboutTarget(RestoreRequest request, RestorePlan.Draft draft) {
+    private static List<String> aboutTarget(RestoreRequest request, Draft draft) {
         return switch (request.target().kind()) {
             case IMMEDIATE ->
                 draft.wal().through() == null

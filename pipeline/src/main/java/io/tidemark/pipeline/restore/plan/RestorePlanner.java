@@ -1,7 +1,8 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -17,13 +18,13 @@ import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BackupElsewhere;
 import io.tidemark.pipeline.restore.branch.BranchChoice;
 import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.directory.OldKeys;
+import io.tidemark.pipeline.restore.directory.UnarchivedWal;
 import io.tidemark.pipeline.restore.directory.WalSurvey;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
@@ -44,10 +45,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -75,20 +74,20 @@ public final class RestorePlanner {
     private final ClusterReader reader;
     private final Scheduler files;
     private final List<String> notes = new ArrayList<>();
-    private final Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere;
+    private final Function<SystemIdentifier, TimelineMarks> elsewhere;
     private TimelineMarks marks = TimelineMarks.NONE;
 
     /**
      * @param principals asked only for WAL that is stored under pg_tde's encryption, if the repository does not have its
      *     internal keys
-     * @param elsewhere emits what the other repositories say about abandoned timelines
+     * @param elsewhere returns what the other repositories say about abandoned timelines
      */
     public RestorePlanner(
             RestoreSource source,
             RestoreRequest request,
             PrincipalKeys principals,
             OldKeys oldKeys,
-            Function<SystemIdentifier, Mono<TimelineMarks>> elsewhere,
+            Function<SystemIdentifier, TimelineMarks> elsewhere,
             Scheduler files) {
         this.files = files;
         this.oldKeys = oldKeys;
@@ -101,41 +100,45 @@ public final class RestorePlanner {
         this.reader = new ClusterReader(source, request, catalog, histories);
     }
 
-    /** Reads the repository and writes nothing. Fails as {@link Restore#plan} says. */
-    public Mono<RestorePlan.Draft> draft() {
-        return reader.read().delayUntil(this::readMarks).flatMap(cluster -> {
-            leaveOutOddSegments(cluster);
-            Lsn first = cluster.backups().stream()
-                    .map(Header::redo)
-                    .min(Lsn::compareTo)
-                    .orElseThrow();
-            return new WalAsFound(source, cluster.system().system(), principals)
-                    .look(cluster.system().asFound(), first, cluster.segmentSize())
-                    .doOnNext(cluster::countOtherForms)
-                    .flatMap(asFound -> withOldWal(cluster)
-                            .flatMap(this::withExactStarts)
-                            .flatMap(all -> onTimelineOfTarget(all, asFound)));
-        });
+    /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
+    public Draft draft() {
+        StoredCluster stored = reader.read();
+        SystemIdentifier system = stored.system().system();
+        marks = stored.system()
+                .marks()
+                .and(stored.histories().isEmpty() ? TimelineMarks.NONE : elsewhere.apply(system));
+        leaveOutOddSegments(stored);
+        Lsn first =
+                stored.backups().stream().map(Header::redo).min(Lsn::compareTo).orElseThrow();
+        WalAsFound asFound = new WalAsFound(source, system, principals);
+        asFound.look(stored.system().asFound(), first, stored.segmentSize());
+        stored.countOtherForms(asFound);
+        StoredCluster cluster = withExactStarts(withOldWal(stored));
+        return timelineOfTransaction(cluster)
+                .map(only -> chooseAndCheck(
+                        cluster, request.withTimeline(only), "the one that has the transaction", asFound))
+                .orElseGet(() -> chooseAndCheck(cluster, request, null, asFound));
+    }
+
+    /** Searches a transaction on each timeline that may have it, and returns the only one that does. Empty for other targets. */
+    private Optional<TimelineId> timelineOfTransaction(StoredCluster cluster) {
+        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
+        List<TransactionPlace> places = new TargetChoice(timelines, cluster.backups(), request)
+                .searchedForTransaction().stream()
+                        .map(timeline -> TransactionPlace.on(timeline, source, request, cluster))
+                        .toList();
+        return places.isEmpty() ? Optional.empty() : TransactionPlace.only(places);
     }
 
     /** Adds the segments and timelines that only the cluster has which the restore replaces. */
-    private Mono<StoredCluster> withOldWal(StoredCluster cluster) {
+    private StoredCluster withOldWal(StoredCluster cluster) {
         Header newest = cluster.backups().get(cluster.backups().size() - 1);
-        return new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), oldKeys, files)
-                .run()
-                .map(found -> {
-                    cluster.system().add(found, cluster.segmentSize());
-                    Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
-                    all.putAll(found.timelines());
-                    return cluster.withHistories(all);
-                });
-    }
-
-    private Mono<TimelineMarks> readMarks(StoredCluster cluster) {
-        Mono<TimelineMarks> others = cluster.histories().isEmpty()
-                ? Mono.just(TimelineMarks.NONE)
-                : elsewhere.apply(cluster.system().system());
-        return others.doOnNext(found -> marks = cluster.system().marks().and(found));
+        UnarchivedWal found =
+                new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
+        cluster.system().add(found, cluster.segmentSize());
+        Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
+        all.putAll(found.timelines());
+        return cluster.withHistories(all);
     }
 
     private void leaveOutOddSegments(StoredCluster cluster) {
@@ -151,35 +154,15 @@ public final class RestorePlanner {
      * Finds out when a timeline really began, if its history file was archived after the target's time. Archiving may have been
      * late, and then the target still belongs to this timeline.
      */
-    private Mono<StoredCluster> withExactStarts(StoredCluster cluster) {
+    private StoredCluster withExactStarts(StoredCluster cluster) {
         if (!(request.target() instanceof RecoveryTarget.Time target)) {
-            return Mono.just(cluster);
+            return cluster;
         }
         TimelineStart start = new TimelineStart(source, cluster.system().system(), cluster.segmentSize());
-        return Flux.fromIterable(cluster.histories().values())
-                .transform(inTurn(one -> {
-                    Instant archived = one.begun();
-                    return archived != null && archived.isAfter(target.time())
-                            ? sequential(() -> start.exactly(one))
-                            : Mono.just(one);
-                }))
-                .collect(
-                        HashMap<TimelineId, StoredHistory>::new,
-                        (all, one) -> all.put(one.history().timeline(), one))
-                .map(cluster::withHistories);
-    }
-
-    /** Searches a transaction on each timeline that may have it, and goes on with the only one that does. */
-    private Mono<RestorePlan.Draft> onTimelineOfTarget(StoredCluster cluster, WalAsFound asFound) {
-        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
-        return Flux.fromIterable(new TargetChoice(timelines, cluster.backups(), request).searchedForTransaction())
-                .transform(inTurn(timeline -> TransactionPlace.on(timeline, source, request, cluster)))
-                .collectList()
-                .flatMap(places -> Mono.justOrEmpty(
-                        places.isEmpty() ? Optional.<TimelineId>empty() : TransactionPlace.only(places)))
-                .flatMap(only -> chooseAndCheck(
-                        cluster, request.withTimeline(only), "the one that has the transaction", asFound))
-                .switchIfEmpty(Mono.defer(() -> chooseAndCheck(cluster, request, null, asFound)));
+        Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
+        all.replaceAll((timeline, one) ->
+                one.begun() != null && one.begun().isAfter(target.time()) ? start.exactly(one) : one);
+        return cluster.withHistories(all);
     }
 
     /**
@@ -188,7 +171,7 @@ public final class RestorePlanner {
      * @param aimed the request. Its target is a position if a transaction or a restore point was found in the WAL
      * @param why why the timeline in {@code aimed} was chosen; null if no timeline was chosen yet
      */
-    private Mono<RestorePlan.Draft> chooseAndCheck(
+    private Draft chooseAndCheck(
             StoredCluster cluster, RestoreRequest aimed, @Nullable String why, WalAsFound asFound) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
@@ -204,31 +187,35 @@ public final class RestorePlanner {
                         List.of(),
                         cluster.system().expiredWal())
                 .until();
-        ParallelTimelines parallel = new ParallelTimelines(source, cluster.system(), timelines, cluster.backups());
-        return Mono.justOrEmpty(choosing.presumed(chosen))
-                .flatMap(path -> sequential(Executors.callable(() -> parallel.requireNone(path))))
-                .then(Mono.defer(
-                        () -> new BranchChoice(source, aimed, cluster.system(), timelines, choice).along(reach, until)))
-                .map(branch -> branch.withHistories(histories.contents(choice.path())))
-                .flatMap(branch -> position(cluster, aimed.target(), choice, branch)
-                        .flatMap(position -> chooseAndCheck(cluster, aimedAt(position, choice), choice.why(), asFound))
-                        .switchIfEmpty(Mono.defer(() -> checked(cluster, aimed, timelines, choice, branch, asFound)
-                                .flatMap(draft -> withBackupBeforeStop(cluster, draft)))))
-                .onErrorResume(
-                        BackupElsewhere.class,
-                        elsewhere -> withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere));
+        choosing.presumed(chosen)
+                .ifPresent(new ParallelTimelines(source, cluster.system(), timelines, cluster.backups())::requireNone);
+        WalBranch branch;
+        try {
+            branch = new BranchChoice(source, aimed, cluster.system(), timelines, choice)
+                    .along(reach, until)
+                    .withHistories(histories.contents(choice.path()));
+        } catch (BackupElsewhere elsewhere) {
+            return withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere);
+        }
+        Optional<Lsn> position = position(cluster, aimed.target(), choice, branch);
+        return position.isPresent()
+                ? chooseAndCheck(cluster, aimedAt(position.get(), choice), choice.why(), asFound)
+                : withBackupBeforeStop(cluster, checked(cluster, aimed, timelines, choice, branch, asFound));
     }
 
     /** Plans with an earlier backup if recovery must stop before a DROP DATABASE that began before this backup ended. */
-    private Mono<RestorePlan.Draft> withBackupBeforeStop(StoredCluster cluster, RestorePlan.Draft draft) {
+    private Draft withBackupBeforeStop(StoredCluster cluster, Draft draft) {
         Lsn instead = draft.stop().instead();
         if (instead == null || !instead.isBefore(draft.backup().stop().lsn())) {
-            return Mono.just(draft);
+            return draft;
         }
         // Aim at the mark itself, which the next search then finds again and stops before.
         RestoreRequest atMark = aimedAt(instead, draft.choice()).withInclusion(RestoreRequest.Inclusion.INCLUSIVE);
-        return Mono.defer(() -> chooseAndCheck(cluster, atMark, draft.choice().why(), draft.asFound()))
-                .onErrorReturn(RefusedForSafety.class, draft.with(draft.stop().withoutGoingBack()));
+        try {
+            return chooseAndCheck(cluster, atMark, draft.choice().why(), draft.asFound());
+        } catch (RefusedForSafety noEarlierBackup) {
+            return draft.with(draft.stop().withoutGoingBack());
+        }
     }
 
     private RestoreRequest aimedAt(Lsn position, TargetChoice.Choice choice) {
@@ -240,17 +227,22 @@ public final class RestorePlanner {
      * Returns the position of a transaction or a restore point. Empty for other targets. Also empty if the target was not
      * found, but may lie in WAL that is missing.
      */
-    private Mono<Lsn> position(
+    private Optional<Lsn> position(
             StoredCluster cluster, RecoveryTarget target, TargetChoice.Choice choice, WalBranch branch) {
         if (!TargetSearch.isNeededFor(target)) {
-            return Mono.empty();
+            return Optional.empty();
         }
         TargetSearch search = new TargetSearch(
                 log(cluster, choice, branch),
                 cluster.redosOn(choice.path()),
                 branch.wal().end(cluster.segmentSize()));
-        boolean all = branch.wal().through() != null && branch.wal().gaps().isEmpty();
-        return search.find(target).switchIfEmpty(all ? search.refusal(target) : Mono.empty());
+        Optional<Lsn> found = search.find(target);
+        if (found.isEmpty()
+                && branch.wal().through() != null
+                && branch.wal().gaps().isEmpty()) {
+            throw search.refusal(target);
+        }
+        return found;
     }
 
     private ReplayedLog log(StoredCluster cluster, TargetChoice.Choice choice, WalBranch branch) {
@@ -261,7 +253,7 @@ public final class RestorePlanner {
      * Plans with an earlier backup, because the chosen backup lies on another branch of the WAL. Refuses if the user has asked
      * for this backup.
      */
-    private Mono<RestorePlan.Draft> withoutBackup(
+    private Draft withoutBackup(
             StoredCluster cluster,
             Header backup,
             RestoreRequest aimed,
@@ -271,22 +263,23 @@ public final class RestorePlanner {
         List<Header> others =
                 cluster.backups().stream().filter(one -> !one.equals(backup)).toList();
         if (request.backup() != null || others.isEmpty()) {
-            return Mono.error(new RefusedForSafety(
+            throw new RefusedForSafety(
                     elsewhere.getMessage() + "; the target lies on the other branch",
-                    "choose an earlier backup, or the backup's own branch: --branch"));
+                    "choose an earlier backup, or the backup's own branch: --branch");
         }
         notes.add(elsewhere.getMessage() + ": an earlier backup is used");
-        return Mono.defer(() -> chooseAndCheck(cluster.withBackups(others), aimed, why, asFound))
-                .onErrorMap(
-                        RefusedForSafety.class,
-                        refused -> new RefusedForSafety(
-                                elsewhere.getMessage() + "; without it: " + refused.getMessage(),
-                                refused.hint().orElse("choose the backup's own branch: --branch"),
-                                refused));
+        try {
+            return chooseAndCheck(cluster.withBackups(others), aimed, why, asFound);
+        } catch (RefusedForSafety refused) {
+            throw new RefusedForSafety(
+                    elsewhere.getMessage() + "; without it: " + refused.getMessage(),
+                    refused.hint().orElse("choose the backup's own branch: --branch"),
+                    refused);
+        }
     }
 
     /** Checks that recovery can reach the target: no WAL is missing on the way, and encrypted segments can be opened. */
-    private Mono<RestorePlan.Draft> checked(
+    private Draft checked(
             StoredCluster cluster,
             RestoreRequest aimed,
             Timelines timelines,
@@ -294,57 +287,46 @@ public final class RestorePlanner {
             WalBranch branch,
             WalAsFound asFound) {
         WalReach wal = branch.wal();
+        Lsn end = wal.end(timelines.size());
         WalProof proof = new WalProof(
                 aimed,
                 choice.backup(),
                 wal,
                 asFound.unusable(),
                 cluster.system().expiredWal());
-        List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
+        LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);
+        proof.requireWithoutGap(proof.needsLastTransaction() ? last.known().orElse(null) : null);
+        proof.requireAtLeast(
+                request.atLeast() instanceof RecoveryTarget.Time
+                        ? last.knownUntil().orElse(null)
+                        : null);
+        Instant archived = lastArchived(cluster, choice.path(), branch, asFound);
+        Instant complete = last.completeUntil(request.target(), endOfLastSegment(cluster, branch, asFound));
         List<TimelineId> forks = timelines
                 .forksOf(choice.path())
                 .map(TimelinePath::timeline)
                 .filter(fork -> !timelines.isAbandoned(fork))
                 .toList();
-        LastTransaction last =
-                new LastTransaction(log(cluster, choice, branch), choice.backup(), wal.end(timelines.size()));
-        StopSearch stop =
-                new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), wal.end(timelines.size()));
-        return withoutGap(proof, last)
-                .then(Mono.defer(() -> reached(last)))
-                .doOnNext(reached -> proof.requireAtLeast(reached.orElse(null)))
-                .then(lastArchived(cluster, choice.path(), branch, asFound))
-                .delayUntil(archived -> endOfLastSegment(cluster, branch, asFound)
-                        .flatMap(ended -> last.completeUntil(request.target(), ended.orElse(null)))
-                        .flatMap(complete -> last.nearest(request.target(), complete.orElse(null))
-                                .doOnNext(nearest -> proof.requireTarget(
-                                        complete.orElse(null), nearest.orElse(null), choice.path(), forks))))
-                .delayUntil(archived -> asFound.requireOpen(closed))
-                .flatMap(archived -> Mono.zip(
-                        last.known(),
-                        stop.find(),
-                        (ended, found) -> new RestorePlan.Draft(
-                                source,
-                                cluster.system(),
-                                choice,
-                                timelines.lines(),
-                                wal,
-                                proof.end(),
-                                proof.until(),
-                                archived.orElse(null),
-                                ended.map(LastTransaction.End::time).orElse(null),
-                                asFound,
-                                branch,
-                                found,
-                                notes(closed, branch))));
-    }
-
-    /** Fails if WAL is missing on the way to the target. A gap after the target does not matter. */
-    private static Mono<Void> withoutGap(WalProof proof, LastTransaction last) {
-        Mono<Optional<LastTransaction.End>> end =
-                proof.needsLastTransaction() ? last.known() : Mono.just(Optional.empty());
-        return end.doOnNext(found -> proof.requireWithoutGap(found.orElse(null)))
-                .then();
+        proof.requireTarget(complete, last.nearest(request.target(), complete), choice.path(), forks);
+        List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
+        asFound.requireOpen(closed);
+        StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
+        var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
+        Instant lastCommit = found.getT1().map(LastTransaction.End::time).orElse(null);
+        return new Draft(
+                source,
+                cluster.system(),
+                choice,
+                timelines.lines(),
+                wal,
+                proof.end(),
+                proof.until(),
+                archived,
+                lastCommit,
+                asFound,
+                branch,
+                found.getT2(),
+                notes(closed, branch));
     }
 
     private List<String> notes(List<WalSegmentName> closed, WalBranch branch) {
@@ -363,37 +345,26 @@ public final class RestorePlanner {
         return all;
     }
 
-    /** Reads the WAL for this only if the user has given {@code --at-least} with a time. */
-    private Mono<Optional<Instant>> reached(LastTransaction last) {
-        return request.atLeast() instanceof RecoveryTarget.Time
-                ? last.knownUntil().map(Optional::of).defaultIfEmpty(Optional.empty())
-                : Mono.just(Optional.empty());
-    }
-
-    /** Emits a time up to which the last segment shows that no commit is missing, if the target is a time. */
-    private Mono<Optional<Instant>> endOfLastSegment(StoredCluster cluster, WalBranch branch, WalAsFound asFound) {
+    /** Returns a time up to which the last segment shows that no commit is missing, if the target is a time. */
+    private @Nullable Instant endOfLastSegment(StoredCluster cluster, WalBranch branch, WalAsFound asFound) {
         WalSegmentName through = branch.wal().through();
         Optional<Instant> unarchived = cluster.system().unarchived().lastWrite(through);
         if (through == null || unarchived.isPresent() || request.target().kind() != RecoveryTarget.Kind.TIME) {
-            return Mono.just(unarchived);
+            return unarchived.orElse(null);
         }
-        return catalog.completeUntil(asFound.objectOf(through)
-                        .orElseGet(() -> branch.objectOf(cluster.system().system(), through)))
-                .singleOptional();
+        return awaitOptional(catalog.completeUntil(asFound.objectOf(through)
+                        .orElseGet(() -> branch.objectOf(cluster.system().system(), through))))
+                .orElse(null);
     }
 
-    private Mono<Optional<Instant>> lastArchived(
+    private @Nullable Instant lastArchived(
             StoredCluster cluster, TimelinePath path, WalBranch branch, WalAsFound asFound) {
         SystemIdentifier system = cluster.system().system();
         WalSegmentName through =
                 cluster.system().unarchived().archivedThrough(branch.wal(), path, cluster.segmentSize());
-        Instant known = branch.archived();
-        if (known != null) {
-            return Mono.just(Optional.of(known));
-        }
-        return through == null
-                ? Mono.just(Optional.empty())
-                : catalog.written(asFound.objectOf(through).orElseGet(() -> ObjectNames.segment(system, through)))
-                        .map(Optional::of);
+        return branch.archived() != null || through == null
+                ? branch.archived()
+                : await(catalog.written(
+                        asFound.objectOf(through).orElseGet(() -> ObjectNames.segment(system, through))));
     }
 }

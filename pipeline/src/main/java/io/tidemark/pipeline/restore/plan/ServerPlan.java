@@ -7,15 +7,17 @@ import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptWal;
 import io.tidemark.pipeline.restore.log.LastTransaction;
+import io.tidemark.pipeline.restore.log.ReplayedSettings;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
 import io.tidemark.pipeline.restore.server.RaisedSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.ServerSetting;
-import io.tidemark.pipeline.restore.tde.KeyPlan;
+import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerPlan {
     private final RestoreRequest request;
-    private final RestorePlan.Draft draft;
-    private final PlanCompletion.Contents contents;
+    private final Draft draft;
+    private final Contents contents;
     /**
-     * Where recovery must end so that it does not leave its timelines; see {@link RestorePlan.Draft#requiredEnd}. Null if
+     * Where recovery must end so that it does not leave its timelines; see {@link Draft#requiredEnd}. Null if
      * there is no such limit.
      */
     private final @Nullable Lsn fork;
@@ -35,7 +37,7 @@ final class ServerPlan {
     private final List<String> notes = new ArrayList<>();
     private List<ServerSetting> settings = new ArrayList<>();
 
-    ServerPlan(RestoreRequest request, RestorePlan.Draft draft, PlanCompletion.Contents contents) {
+    ServerPlan(RestoreRequest request, Draft draft, Contents contents) {
         this.request = request;
         this.draft = draft;
         this.contents = contents;
@@ -44,6 +46,31 @@ final class ServerPlan {
                 : null;
         notes.addAll(draft.notes());
         notes.addAll(draft.stop().notes());
+    }
+
+    /**
+     * What the plan has read from the repository.
+     *
+     * @param configuration the text of the configuration files, in which later ones override earlier ones; null if they cannot
+     *     be read now
+     * @param replayed the settings that the replay of the WAL needs
+     * @param tablespaces the locations of the tablespaces that the replay creates, by OID
+     * @param end the last transaction before the target's time, if no later one is in the archive. PostgreSQL sees only by a
+     *     later transaction that a time was reached, so recovery gets this position as its target. Null if the target stays as
+     *     it is
+     */
+    record Contents(
+            ManifestSurvey survey,
+            KeyPlanning.Outcome tde,
+            @Nullable List<String> configuration,
+            DatabaseChoice databases,
+            ReplayedSettings.Found replayed,
+            Map<Long, String> tablespaces,
+            LastTransaction.@Nullable End end) {
+        /** Returns the configuration files, or none if they cannot be read now. */
+        List<String> knownConfiguration() {
+            return configuration == null ? List.of() : configuration;
+        }
     }
 
     List<ServerSetting> settings() {
@@ -66,9 +93,10 @@ final class ServerPlan {
      * Adds the settings that lead recovery to the target.
      *
      * @param repositories the repositories that recovery asks for WAL
-     * @param end the transaction that replaces the target; null if the target stays as it is
+     *
      */
-    void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories, LastTransaction.@Nullable End end) {
+    void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
+        LastTransaction.End end = contents.end();
         RestoreRequest aimed = draft.stop()
                 .replacing(request)
                 .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
@@ -135,8 +163,8 @@ final class ServerPlan {
         notes.addAll(raised.notes());
     }
 
-    /** @param end as in {@link #addRecovery} */
-    void addTablespacesAndDatabases(LastTransaction.@Nullable End end) {
+    void addTablespacesAndDatabases() {
+        LastTransaction.End end = contents.end();
         if (end != null) {
             notes.add(end.note());
         }
@@ -175,7 +203,7 @@ final class ServerPlan {
         notes.addAll(planned.found().notes());
         notes.addAll(planned.notes());
 
-        if (planned.found().wal() == KeyPlan.Wal.PLAIN_AS_ASKED) {
+        if (planned.found().wal() == WalOnDisk.PLAIN_AS_ASKED) {
             // a recycled segment keeps its old content, here unencrypted rows, until the server writes over it
             settings.add(new ServerSetting("wal_recycle", "off"));
         }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.pack.PackReader;
@@ -14,11 +16,11 @@ import reactor.core.scheduler.Scheduler;
 
 /** Reads the small files of the backup that a plan needs: the configuration, {@code pg_control} and the list of databases. */
 final class SmallFiles {
-    private final RestorePlan.Draft draft;
+    private final Draft draft;
     private final ManifestSurvey survey;
     private final Scheduler cpu;
 
-    SmallFiles(RestorePlan.Draft draft, ManifestSurvey survey, Scheduler cpu) {
+    SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
         this.survey = survey;
         this.cpu = cpu;
@@ -43,18 +45,17 @@ final class SmallFiles {
      *
      * @param wanted the names that the user has given; empty for all databases
      */
-    Mono<DatabaseChoice> databases(List<String> wanted) {
+    DatabaseChoice databases(List<String> wanted) {
         if (wanted.isEmpty()) {
-            return Mono.just(DatabaseChoice.ALL);
+            return DatabaseChoice.ALL;
         }
         StoredText text = text();
-        return text.bytes(survey.shared("pg_filenode.map"))
-                .flatMap(map -> text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
-                        .map(heap -> StoredDatabase.rows(
-                                heap, draft.backup().cluster().blockSize(), survey::hasFilesOf))
-                        .zipWith(
-                                new ReplayedDatabases(draft).find(map),
-                                (stored, changes) -> DatabaseChoice.of(wanted, stored, changes)));
+        byte[] map = await(text.bytes(survey.shared("pg_filenode.map")));
+        Mono<List<StoredDatabase>> rows = text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
+                .map(heap -> StoredDatabase.rows(heap, draft.backup().cluster().blockSize(), survey::hasFilesOf));
+        return await(rows.zipWith(
+                sequential(() -> new ReplayedDatabases(draft).find(map)),
+                (stored, changes) -> DatabaseChoice.of(wanted, stored, changes)));
     }
 
     /** Returns a new reader that sends one request to the repository at a time. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -11,13 +12,13 @@ import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BackupElsewhere;
 import io.tidemark.pipeline.restore.branch.BranchChoice;
+import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * What one timeline says about a transaction's number. After a fork, the same number may stand for different transactions.
@@ -35,36 +36,32 @@ record TransactionPlace(
     }
 
     /** Searches the request's transaction on the way to one timeline. */
-    static Mono<TransactionPlace> on(
+    static TransactionPlace on(
             TimelineId timeline, RestoreSource source, RestoreRequest request, ClusterReader.StoredCluster cluster) {
         RestoreRequest along = request.withTimeline(timeline);
         Timelines timelines = cluster.timelines();
         TargetChoice.Choice choice = new TargetChoice(timelines, cluster.backups(), along).choose();
         TimelinePath path = choice.path();
         WalReach reach = timelines.reach(path, choice.backup().redo());
-        TransactionPlace possible = new TransactionPlace(timeline, Sign.POSSIBLE, null);
-        return new BranchChoice(source, along, cluster.system(), timelines, choice)
-                .along(reach, reach.end(timelines.size()))
-                .flatMap(branch -> {
-                    ReplayedLog log = new ReplayedLog(source, cluster.system(), timelines.size(), path, branch);
-                    boolean all = branch.wal().gaps().isEmpty();
-                    return new TargetSearch(
-                                    log, cluster.redosOn(path), branch.wal().end(timelines.size()))
-                            .find(request.target())
-                            .map(lsn -> new TransactionPlace(
-                                    timeline,
-                                    Sign.COMMITTED,
-                                    new WalLocation(path.history().ownerOf(lsn), lsn)))
-                            .switchIfEmpty(
-                                    Mono.fromSupplier(() -> all && log.unread().isEmpty()
-                                            ? new TransactionPlace(timeline, Sign.ABSENT, null)
-                                            : possible));
-                })
-                .onErrorReturn(
-                        why -> why instanceof RefusedForSafety
-                                || why instanceof IntegrityFailed
-                                || why instanceof BackupElsewhere,
-                        possible);
+        try {
+            WalBranch branch = new BranchChoice(source, along, cluster.system(), timelines, choice)
+                    .along(reach, reach.end(timelines.size()));
+            ReplayedLog log = new ReplayedLog(source, cluster.system(), timelines.size(), path, branch);
+            Lsn commit = new TargetSearch(
+                            log, cluster.redosOn(path), branch.wal().end(timelines.size()))
+                    .find(request.target())
+                    .orElse(null);
+            if (commit != null) {
+                return new TransactionPlace(
+                        timeline, Sign.COMMITTED, new WalLocation(path.history().ownerOf(commit), commit));
+            }
+            return new TransactionPlace(
+                    timeline,
+                    branch.wal().gaps().isEmpty() && log.unread().isEmpty() ? Sign.ABSENT : Sign.POSSIBLE,
+                    null);
+        } catch (RefusedForSafety | IntegrityFailed | BackupElsewhere why) {
+            return new TransactionPlace(timeline, Sign.POSSIBLE, null);
+        }
     }
 
     /**

@@ -26,10 +26,6 @@ public final class SmallConfiguration {
 
     private SmallConfiguration() {}
 
-    public static boolean isName(FilePath path) {
-        return path.isAtTop() && FILES.containsKey(path.name());
-    }
-
     /**
      * Returns the files to write. Empty if the backup has a {@code postgresql.conf}, or if the server takes its origin's place.
      */

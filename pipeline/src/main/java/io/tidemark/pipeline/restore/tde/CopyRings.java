@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.MalformedKey;
 import io.tidemark.crypto.keyset.CheckValue;
@@ -22,13 +22,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -142,39 +140,25 @@ public final class CopyRings {
         return nowhere;
     }
 
-    /**
-     * Emits the records that must be added to each key ring. They are given and secret. Fails with {@link KeysFailed} if a key
-     * cannot be had any more.
-     */
-    Mono<SortedMap<FilePath, byte[]>> records(SortedMap<FilePath, Ring> rings, PrincipalKeys origins) {
-        return Flux.fromIterable(rings.entrySet())
-                .transform(inTurn(
-                        ring -> records(ring.getKey(), ring.getValue().missing(), origins)
-                                .map(records -> Map.entry(ring.getKey(), records)),
-                        1))
-                .collect(TreeMap::new, (all, ring) -> all.put(ring.getKey(), ring.getValue()));
-    }
-
-    private Mono<byte[]> records(FilePath ring, List<Missing> missing, PrincipalKeys origins) {
-        return Flux.fromIterable(missing)
-                .transform(inTurn(
-                        one -> keyIn(backup, ring, one.key())
-                                .filter(key -> key.check().equals(one.check()))
-                                .doOnDiscard(FetchedKey.class, FetchedKey::close)
-                                .switchIfEmpty(origins.fetch(
-                                        one.provider(),
-                                        KeyReference.named(one.key()).withCheck(one.check())))
-                                .map(key -> {
-                                    try (key) {
-                                        return KeyRing.record(one.key(), key.bytes());
-                                    }
-                                }),
-                        1))
-                .collect(ByteArrayOutputStream::new, (all, record) -> {
-                    all.writeBytes(record);
+    /** Returns the records that must be added to each key ring. They are given and secret. Fails with {@link KeysFailed} if a key cannot be had any more. */
+    SortedMap<FilePath, byte[]> records(SortedMap<FilePath, Ring> rings, PrincipalKeys origins) {
+        SortedMap<FilePath, byte[]> all = new TreeMap<>();
+        rings.forEach((path, ring) -> {
+            ByteArrayOutputStream records = new ByteArrayOutputStream();
+            for (Missing one : ring.missing()) {
+                try (FetchedKey key = await(keyIn(backup, path, one.key())
+                        .filter(found -> found.check().equals(one.check()))
+                        .doOnDiscard(FetchedKey.class, FetchedKey::close)
+                        .switchIfEmpty(origins.fetch(
+                                one.provider(), KeyReference.named(one.key()).withCheck(one.check()))))) {
+                    byte[] record = KeyRing.record(one.key(), key.bytes());
+                    records.writeBytes(record);
                     Arrays.fill(record, (byte) 0);
-                })
-                .map(ByteArrayOutputStream::toByteArray);
+                }
+            }
+            all.put(path, records.toByteArray());
+        });
+        return all;
     }
 
     private static Mono<FetchedKey> keyIn(Contents files, FilePath ring, String name) {

@@ -1,11 +1,8 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
-import io.tidemark.pipeline.wal.CreatedTablespaces;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Predicate;
@@ -65,16 +62,6 @@ public interface FileChange extends AutoCloseable {
 
     /** Decides for each file of a backup how it is changed. */
     interface Choice {
-        /**
-         * Returns the decision for a cluster without pg_tde. Only WAL in the backup may be changed, if it has records that must
-         * not be replayed as they are.
-         *
-         * @param redo where replay begins
-         * @param tablespaces where tablespaces go that this WAL creates
-         */
-        static Choice ofPlainFiles(WalSegmentSize size, Lsn redo, CreatedTablespaces tablespaces) {
-            return new PlainFiles(size, new OwnWal(redo, tablespaces, null));
-        }
 
         /**
          * Emits how a file is changed; {@link FileChange#NONE} if it is written as it is stored. The result is given.

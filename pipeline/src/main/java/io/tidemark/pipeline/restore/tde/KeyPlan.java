@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.restore.tde;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyPlan(
         int relations,
-        Wal wal,
+        WalOnDisk wal,
         String versions,
         List<NeededKey> needed,
         SortedMap<FilePath, CopyRings.Ring> rings,
@@ -48,20 +48,6 @@ public record KeyPlan(
         notes = List.copyOf(notes);
     }
 
-    /** Whether replayed WAL will be encrypted on the disk. */
-    public enum Wal {
-        ENCRYPTED("encrypted, under a range of its own"),
-        /** The origin did not encrypt it either. */
-        PLAIN_AS_ON_ORIGIN("plain, as on the origin"),
-        PLAIN_AS_ASKED("PLAIN, although the origin encrypted it (--plain-wal)");
-
-        private final String words;
-
-        Wal(String words) {
-            this.words = words;
-        }
-    }
-
     static KeyPlan of(
             EncryptedFiles encrypted,
             RestoredKeys keys,
@@ -72,9 +58,9 @@ public record KeyPlan(
         ReplayedKeys replay = later.replay();
         SortedMap<FilePath, CopyRings.Ring> rings = copyRings.ringsRead();
         TdeFiles files = keys.origin().files();
-        Wal wal = keys.posture();
+        WalOnDisk wal = keys.posture();
         List<String> notes = new ArrayList<>(keys.remarks());
-        if (wal == Wal.PLAIN_AS_ASKED) {
+        if (wal == WalOnDisk.PLAIN_AS_ASKED) {
             notes.add(
                     "--plain-wal: the origin encrypted its WAL, and what is replayed of it will lie in pg_wal UNENCRYPTED, rows"
                             + " of encrypted tables too, until the checkpoints after the promotion have removed it; new WAL is"
@@ -181,19 +167,23 @@ public record KeyPlan(
         return lines;
     }
 
-    /** Returns the same as one JSON object. */
-    public JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("relations", relations);
-        json.addProperty("wal", wal == Wal.ENCRYPTED ? "encrypted" : "plain");
-        json.addProperty("keyFiles", versions);
-        json.addProperty("newInternalKeys", internalKeys != null);
-        if (internalKeys != null && internalKeys.cipher() != null) {
-            json.addProperty("cipher", String.valueOf(internalKeys.cipher()));
-        }
-        JsonArray keys = new JsonArray();
-        needed.forEach(key -> keys.add(key.json()));
-        json.add("principalKeys", keys);
-        return json;
+    /** The same as {@code --json} prints it. */
+    public record Report(
+            int relations,
+            String wal,
+            String keyFiles,
+            boolean newInternalKeys,
+            @Json.IfPresent @Nullable String cipher,
+            List<NeededKey.Report> principalKeys) {}
+
+    public Report report() {
+        String cipher = internalKeys == null ? null : Objects.toString(internalKeys.cipher(), null);
+        return new Report(
+                relations,
+                wal == WalOnDisk.ENCRYPTED ? "encrypted" : "plain",
+                versions,
+                internalKeys != null,
+                cipher,
+                needed.stream().map(NeededKey::report).toList());
     }
 }

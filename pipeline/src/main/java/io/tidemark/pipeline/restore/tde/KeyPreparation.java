@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
@@ -32,8 +32,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Gets all keys that a restore needs to encrypt files. The plan does it once, to see that every key can be had, and each run
@@ -81,20 +79,38 @@ public final class KeyPreparation {
     }
 
     /**
-     * Emits the keys, which are given. Each subscription makes another WAL key. Fails with {@link KeysFailed} if a needed key
-     * cannot be had, and names it; with {@code UsageError} if pg_tde could not use the principal key that the user has asked
-     * for; and with {@code IntegrityFailed} if a capture of key files is missing or damaged.
+     * Returns the keys, which are given. Each call makes another WAL key. Fails with {@link KeysFailed} if a needed key cannot be had, and names it; with
+     * {@code UsageError} if pg_tde could not use the principal key that the user has asked for; and with {@code IntegrityFailed} if a capture of key files
+     * is missing or damaged.
      */
-    private Mono<RestoredKeys> keys(CaptureReader captures) {
-        return OriginKeys.read(
-                        captures,
-                        new KeyOpening(sources.origins()),
-                        encrypted,
-                        need(),
-                        files -> replayed.later().completed(files, choice.wal()))
-                .flatMap(origin -> Mono.defer(() -> restored(origin))
-                        .doOnError(failed -> origin.close())
-                        .doOnCancel(origin::close));
+    private RestoredKeys keys(CaptureReader captures) {
+        OriginKeys origin = OriginKeys.read(
+                captures,
+                new KeyOpening(sources.origins()),
+                encrypted,
+                need(),
+                files -> replayed.later().completed(files, choice.wal()));
+        RelationKeys relations = new RelationKeys.Kept(origin, encrypted.allOpened());
+        try {
+            if (encrypted.walAsFound() > 0 && origin.wal().isEmpty()) {
+                throw new KeysFailed(
+                        encrypted.walAsFound()
+                                + " segments in the backup's pg_wal are stored under the origin's encryption,"
+                                + " and the server's principal key of then cannot be had",
+                        "say where it is: cluster.<name>.tde.providers");
+            }
+            ReplayedWalEncryption posture =
+                    ReplayedWalEncryption.of(origin.files(), replayed.from(), replayed.later(), choice);
+            if (choice.internalKeys() != null) {
+                relations = new NewInternalKeys(origin, encrypted, choice.cipher(), sources.random());
+            }
+            KeyChoice.Named other = choice.principalKey();
+            return other == null ? underOrigins(origin, relations, posture) : under(other, origin, relations, posture);
+        } catch (RuntimeException | Error failed) {
+            relations.close();
+            origin.close();
+            throw failed;
+        }
     }
 
     private OriginFiles.Need need() {
@@ -104,28 +120,30 @@ public final class KeyPreparation {
         return choice.principalKey() == null ? OriginFiles.Need.OF_PLAIN_RELATIONS : OriginFiles.Need.ALL;
     }
 
-    /** Emits the keys for a run, together with the principal keys that the plan has found missing in the copy's key rings. */
-    public Mono<RestoredKeys> keys(CaptureReader captures, KeyPlan plan) {
-        return keys(captures)
-                .flatMap(keys -> rings.records(plan.rings(), elsewhere)
-                        .map(records -> keys.withRings(plan.rings(), records))
-                        .doOnError(failed -> keys.close())
-                        .doOnCancel(keys::close));
+    /** Returns the keys for a run, together with the principal keys that the plan has found missing in the copy's key rings. */
+    public RestoredKeys keys(CaptureReader captures, KeyPlan plan) {
+        RestoredKeys keys = keys(captures);
+        try {
+            return keys.withRings(plan.rings(), rings.records(plan.rings(), elsewhere));
+        } catch (RuntimeException | Error failed) {
+            keys.close();
+            throw failed;
+        }
     }
 
     /**
-     * Emits what the plan says. Gets all keys once and wipes them again, and finds out which principal keys the server will ask
+     * Returns what the plan says. Gets all keys once and wipes them again, and finds out which principal keys the server will ask
      * for. Fails as {@link #keys}, and with {@link NotInThisVersion} if the WAL has a record that cannot be replayed under
      * another principal key.
      */
-    public Mono<KeyPlan> plan(CaptureReader captures) {
-        ReplayedKeys replay = replayed.later().replay();
-        return keys(captures)
-                .doOnNext(keys -> rings.forget())
-                .flatMap(keys -> needed(keys.origin().files(), replay)
-                        .doOnNext(needed -> requireInRings())
-                        .map(needed -> KeyPlan.of(encrypted, keys, needed, replayed.later(), rings, choice))
-                        .doFinally(end -> keys.close()));
+    public KeyPlan plan(CaptureReader captures) {
+        try (RestoredKeys keys = keys(captures)) {
+            rings.forget();
+            List<NeededKey> needed =
+                    needed(keys.origin().files(), replayed.later().replay());
+            requireInRings();
+            return KeyPlan.of(encrypted, keys, needed, replayed.later(), rings, choice);
+        }
     }
 
     /**
@@ -139,7 +157,7 @@ public final class KeyPreparation {
         }
     }
 
-    private Mono<List<NeededKey>> needed(TdeFiles files, ReplayedKeys replay) {
+    private List<NeededKey> needed(TdeFiles files, ReplayedKeys replay) {
         KeyChoice.Named other = choice.principalKey();
         if (other == null) {
             LaterKeyFiles later = replayed.later();
@@ -153,15 +171,14 @@ public final class KeyPreparation {
         }
         for (KeyChange change : replay.changes()) {
             if (change.what() == KeyChange.What.UNKNOWN) {
-                return Mono.error(new NotInThisVersion(
+                throw new NotInThisVersion(
                         "the WAL cannot be replayed under another principal key: pg_tde's record at " + change.lsn()
                                 + " is of a kind that is not known",
-                        "restore without --principal-key, and change the key afterwards"));
+                        "restore without --principal-key, and change the key afterwards");
             }
         }
         List<String> all = List.copyOf(new TreeSet<>(files.headers().keySet()));
-        return Mono.just(
-                List.of(new NeededKey(all, PrincipalKeyHeader.Info.SERVER, other.provider(), other.key(), null)));
+        return List.of(new NeededKey(all, PrincipalKeyHeader.Info.SERVER, other.provider(), other.key(), null));
     }
 
     private static KeysFailed withoutProvider(KeyChange change) {
@@ -171,45 +188,26 @@ public final class KeyPreparation {
                 "choose a later backup, or --principal-key PROVIDER:NAME, which needs none of the origin's keys");
     }
 
-    private Mono<RestoredKeys> restored(OriginKeys origin) {
-        if (encrypted.walAsFound() > 0 && origin.wal().isEmpty()) {
-            return Mono.error(new KeysFailed(
-                    encrypted.walAsFound()
-                            + " segments in the backup's pg_wal are stored under the origin's encryption,"
-                            + " and the server's principal key of then cannot be had",
-                    "say where it is: cluster.<name>.tde.providers"));
+    private RestoredKeys under(
+            KeyChoice.Named named, OriginKeys origin, RelationKeys relations, ReplayedWalEncryption posture) {
+        try (NewPrincipalKey key = NewPrincipalKey.fetch(named, sources)) {
+            NewPrincipalKey.Placed placed = key.placed(origin.files().providers(PrincipalKeyHeader.Info.SERVER));
+            NewKeyFiles.Wrapping wrapping = PrincipalWrapping.under(
+                    key,
+                    placed,
+                    version(origin.files()),
+                    replayed.later().through(),
+                    clock.instant(),
+                    sources.random());
+            return made(
+                    origin,
+                    relations,
+                    relations.relations(),
+                    wrapping,
+                    posture,
+                    key.fetched().bytes(),
+                    List.of());
         }
-        ReplayedWalEncryption posture = ReplayedWalEncryption.of(origin.files(), replayed, choice);
-        NewInternalKeys fresh = choice.internalKeys() == null
-                ? null
-                : new NewInternalKeys(origin, encrypted, choice.cipher(), sources.random());
-        KeyChoice.Named other = choice.principalKey();
-        Mono<RestoredKeys> keys =
-                other == null ? underOrigins(origin, fresh, posture) : under(other, origin, fresh, posture);
-        return fresh == null ? keys : keys.doOnError(failed -> fresh.close()).doOnCancel(fresh::close);
-    }
-
-    private Mono<RestoredKeys> under(
-            KeyChoice.Named named, OriginKeys origin, @Nullable NewInternalKeys fresh, ReplayedWalEncryption posture) {
-        return NewPrincipalKey.fetch(named, sources).map(key -> {
-            try (key) {
-                NewPrincipalKey.Placed placed = key.placed(origin.files().providers(PrincipalKeyHeader.Info.SERVER));
-                return made(
-                        origin,
-                        fresh,
-                        fresh == null ? encrypted.allOpened() : fresh.relations(),
-                        PrincipalWrapping.under(
-                                key,
-                                placed,
-                                version(origin.files()),
-                                replayed.later().through(),
-                                clock.instant(),
-                                sources.random()),
-                        posture,
-                        key.fetched().bytes(),
-                        List.of());
-            }
-        });
     }
 
     /** Returns the version of the relations' key files. A server that is older than its key files does not start. */
@@ -226,13 +224,11 @@ public final class KeyPreparation {
      * Keeps the origin's principal keys. Only a few of them are needed: the server's for the new WAL key, and a database's if
      * relations were dropped during the backup.
      */
-    private Mono<RestoredKeys> underOrigins(
-            OriginKeys origin, @Nullable NewInternalKeys fresh, ReplayedWalEncryption posture) {
-        Set<RelFileLocator> toWrap = new HashSet<>(fresh == null ? encrypted.allOpened() : fresh.relations());
-        if (fresh == null) {
+    private RestoredKeys underOrigins(OriginKeys origin, RelationKeys relations, ReplayedWalEncryption posture) {
+        Set<RelFileLocator> toWrap = new HashSet<>(relations.relations());
+        if (!relations.areNew()) {
             toWrap.removeAll(origin.wrapped());
         }
-        NewKeyFiles.Keep keep = fresh == null ? NewKeyFiles.Keep.AS_WRAPPED : NewKeyFiles.Keep.WRAPPED_ANEW;
         Set<String> files = new TreeSet<>();
         toWrap.forEach(relation -> files.add(TdeFiles.relationKeysName(relation.database())));
         if (posture.cipher() != null) {
@@ -240,36 +236,34 @@ public final class KeyPreparation {
         }
         Map<String, FetchedKey> keys = new HashMap<>();
         List<String> remarks = new ArrayList<>();
-        return Flux.fromIterable(files)
-                .transform(inTurn(
-                        file -> principalKey(origin, file)
-                                .doOnNext(key -> keys.put(file, key))
-                                .onErrorResume(KeysFailed.class, why -> {
-                                    if (choice.wal() != KeyChoice.Wal.PLAIN || fresh != null) {
-                                        return Mono.error(unavailable(file, why));
-                                    }
-                                    remarks.add(
-                                            "relations that were dropped while the backup ran have no key in pg_tde/"
-                                                    + file + ", for its principal key cannot be had: "
-                                                    + why.getMessage());
-                                    return Mono.empty();
-                                }),
-                        1))
-                .then(Mono.fromSupplier(() -> {
-                    toWrap.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
-                    return made(origin, fresh, toWrap, PrincipalWrapping.origins(keys, keep), posture, null, remarks);
-                }))
-                .doFinally(end -> keys.values().forEach(FetchedKey::close));
+        try {
+            for (String file : files) {
+                try {
+                    keys.put(file, principalKey(origin, file));
+                } catch (KeysFailed why) {
+                    if (choice.wal() != KeyChoice.Wal.PLAIN || relations.areNew()) {
+                        throw unavailable(file, why);
+                    }
+                    remarks.add("relations that were dropped while the backup ran have no key in pg_tde/" + file
+                            + ", for its principal key cannot be had: " + why.getMessage());
+                }
+            }
+            toWrap.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
+            NewKeyFiles.Keep keep = relations.areNew() ? NewKeyFiles.Keep.WRAPPED_ANEW : NewKeyFiles.Keep.AS_WRAPPED;
+            return made(origin, relations, toWrap, PrincipalWrapping.origins(keys, keep), posture, null, remarks);
+        } finally {
+            keys.values().forEach(FetchedKey::close);
+        }
     }
 
-    private Mono<FetchedKey> principalKey(OriginKeys origin, String file) {
+    private FetchedKey principalKey(OriginKeys origin, String file) {
         for (TdeFiles files : origin.allHeaders()) {
             PrincipalKeyHeader header = files.headers().get(file);
             if (header != null) {
-                return sources.origins().fetch(header, files);
+                return await(sources.origins().fetch(header, files));
             }
         }
-        return Mono.error(new KeysFailed("no capture of the backup has a header of pg_tde/" + file));
+        throw new KeysFailed("no capture of the backup has a header of pg_tde/" + file);
     }
 
     private static KeysFailed unavailable(String file, KeysFailed why) {
@@ -288,8 +282,8 @@ public final class KeyPreparation {
     /** @param own the copy's own principal key, lent; null if the copy keeps the origin's */
     private RestoredKeys made(
             OriginKeys origin,
-            @Nullable NewInternalKeys fresh,
-            Set<RelFileLocator> relations,
+            RelationKeys relations,
+            Set<RelFileLocator> toWrap,
             NewKeyFiles.Wrapping wrapping,
             ReplayedWalEncryption posture,
             @Nullable SecretBytes own,
@@ -300,14 +294,14 @@ public final class KeyPreparation {
                 WalRangeTable.of(key == null ? List.of() : List.of(WalEncryptionRange.encrypted(replayed.from(), key)));
         NewKeyFiles.Range range = key == null ? null : new NewKeyFiles.Range(replayed.from(), key);
         try {
-            SortedMap<String, byte[]> files = NewKeyFiles.of(
-                    origin, relations, fresh == null ? origin::relation : fresh::of, wrapping, range, sources.random());
+            SortedMap<String, byte[]> files =
+                    NewKeyFiles.of(origin, toWrap, relations::of, wrapping, range, sources.random());
             OwnWal ownWal = new OwnWal(
                     replayed.redo(),
                     replayed.tablespaces(),
                     own == null ? null : new OwnWal.Rewrapped(files, own, sources.random()));
             return new RestoredKeys(
-                    cluster, replayed.stop(), origin, fresh, posture.wal(), wal, ownWal, files, remarks);
+                    cluster, replayed.stop(), origin, relations, posture.wal(), wal, ownWal, files, remarks);
         } catch (RuntimeException failed) {
             wal.close();
             throw failed;

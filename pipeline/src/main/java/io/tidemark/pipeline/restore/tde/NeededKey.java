@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.tde;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.pipeline.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -66,23 +66,17 @@ record NeededKey(
         return doubt == null ? what : what + ": a key is there, and nothing shows that it is this one: " + doubt;
     }
 
-    JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("provider", provider);
-        if (!isGlobal()) {
-            json.addProperty("database", owner);
-        }
-        json.addProperty("key", key);
-        JsonArray names = new JsonArray();
-        uses.forEach(names::add);
-        json.add("for", names);
-        json.addProperty("available", unavailable == null);
-        if (unavailable != null) {
-            json.addProperty("why", unavailable);
-        }
-        if (doubt != null) {
-            json.addProperty("doubt", doubt);
-        }
-        return json;
+    /** The same as {@code --json} prints it. */
+    record Report(
+            String provider,
+            @Json.IfPresent @Nullable Long database,
+            String key,
+            @SerializedName("for") List<String> uses,
+            boolean available,
+            @Json.IfPresent @Nullable String why,
+            @Json.IfPresent @Nullable String doubt) {}
+
+    Report report() {
+        return new Report(provider, isGlobal() ? null : owner, key, uses, unavailable == null, unavailable, doubt);
     }
 }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
@@ -17,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds the origin's principal keys that a restored server will ask for: those that its key files name, and those that the WAL
@@ -29,12 +28,10 @@ final class NeededKeys {
     private final TdeFiles files;
     private final Function<KeyChange, TdeFiles> providersAt;
 
-    /** @param files the restored server's key files, as far as they come from the origin */
-    NeededKeys(PrincipalKeys principals, TdeFiles files) {
-        this(principals, files, change -> files);
-    }
-
-    /** @param providersAt returns the files that describe the provider of a key when replay asks for the key */
+    /**
+     * @param files the restored server's key files, as far as they come from the origin
+     * @param providersAt returns the files that describe the provider of a key when replay asks for the key
+     */
     NeededKeys(PrincipalKeys principals, TdeFiles files, Function<KeyChange, TdeFiles> providersAt) {
         this.providersAt = providersAt;
         this.principals = principals;
@@ -42,18 +39,18 @@ final class NeededKeys {
     }
 
     /** @param changes how the WAL changes the principal keys */
-    Mono<List<NeededKey>> of(List<KeyChange> changes) {
+    List<NeededKey> of(List<KeyChange> changes) {
         // the headers of the WAL keys are enough to check a principal key
-        return new KeyOpening(principals)
+        OpenedFiles opened = await(new KeyOpening(principals)
                 .open(files.within(TdeFiles.Scope.WAL), TdeFiles.Scope.FULL)
-                .map(opened -> {
-                    opened.close();
-                    return ofFiles(opened);
-                })
-                .flatMap(needed -> Flux.fromIterable(changes)
-                        .filter(KeyChange::needsKey)
-                        .transform(inTurn(change -> ofChange(change, needed).doOnNext(key -> add(key, needed)), 1))
-                        .then(Mono.just(needed)));
+                .doOnNext(OpenedFiles::close));
+        List<NeededKey> needed = ofFiles(opened);
+        for (KeyChange change : changes) {
+            if (change.needsKey()) {
+                add(ofChange(change, needed), needed);
+            }
+        }
+        return needed;
     }
 
     private List<NeededKey> ofFiles(OpenedFiles opened) {
@@ -83,7 +80,7 @@ final class NeededKeys {
         to.add(key);
     }
 
-    private Mono<NeededKey> ofChange(KeyChange change, List<NeededKey> known) {
+    private NeededKey ofChange(KeyChange change, List<NeededKey> known) {
         PrincipalKeyHeader.Info info =
                 new PrincipalKeyHeader.Info(change.database(), change.provider(), change.name(), files.changed());
         TdeFiles providers = providersAt.apply(change);
@@ -95,17 +92,15 @@ final class NeededKeys {
         NeededKey key =
                 new NeededKey(List.of("WAL from " + change.lsn() + " on"), owner, provider, change.name(), null);
         if (known.stream().anyMatch(key::isSame)) {
-            return Mono.just(key);
+            return key;
         }
-        return principals
-                .fetchUnverified(info, providers)
-                .doOnNext(FetchedKey::close)
-                .thenReturn(key)
-                .onErrorResume(
-                        KeysFailed.class,
-                        why -> Mono.just(
-                                why.reason() == KeysFailed.Reason.UNNAMED
-                                        ? key.withDoubt(why.getMessage())
-                                        : new NeededKey(key.uses(), owner, provider, change.name(), why.getMessage())));
+        try {
+            awaitDone(principals.fetchUnverified(info, providers).doOnNext(FetchedKey::close));
+            return key;
+        } catch (KeysFailed why) {
+            return why.reason() == KeysFailed.Reason.UNNAMED
+                    ? key.withDoubt(why.getMessage())
+                    : new NeededKey(key.uses(), owner, provider, change.name(), why.getMessage());
+        }
     }
 }

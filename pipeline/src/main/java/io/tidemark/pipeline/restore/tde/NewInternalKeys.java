@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A new random key for each encrypted relation ({@code restore --new-internal-keys}). Must be closed, to wipe the keys. */
-final class NewInternalKeys implements AutoCloseable {
+final class NewInternalKeys implements RelationKeys {
     private final Map<RelFileLocator, InternalKey> keys = new HashMap<>();
 
     /**
@@ -75,16 +75,24 @@ final class NewInternalKeys implements AutoCloseable {
         }
     }
 
-    Set<RelFileLocator> relations() {
+    @Override
+    public Set<RelFileLocator> relations() {
         return Collections.unmodifiableSet(keys.keySet());
     }
 
     /** The key is lent. */
-    Optional<InternalKey> of(RelFileLocator relation) {
+    @Override
+    public Optional<InternalKey> of(RelFileLocator relation) {
         return Optional.ofNullable(keys.get(relation));
     }
 
-    boolean hasAes256() {
+    @Override
+    public boolean areNew() {
+        return true;
+    }
+
+    @Override
+    public boolean hasNewAes256() {
         return keys.values().stream().anyMatch(key -> key.cipher() == InternalKey.Cipher.AES_256);
     }
 

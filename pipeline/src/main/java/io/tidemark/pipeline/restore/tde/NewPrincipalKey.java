@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.Options;
@@ -11,7 +13,6 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;
-import reactor.core.publisher.Mono;
 
 /**
  * The principal key with which all keys of a restored server are wrapped, and the provider where pg_tde finds it. Must be
@@ -29,16 +30,15 @@ record NewPrincipalKey(KeyChoice.Named named, Options options, FetchedKey fetche
     private static final int PROVIDERS_TO_COME = 32;
 
     /**
-     * Emits the key, which is given. Fails with {@link UsageError} if pg_tde could not use it, and with {@code KeysFailed} if
+     * Returns the key, which is given. Fails with {@link UsageError} if pg_tde could not use it, and with {@code KeysFailed} if
      * it cannot be had.
      */
-    static Mono<NewPrincipalKey> fetch(KeyChoice.Named named, KeySources sources) {
-        return Mono.fromCallable(() -> options(named, sources))
-                .subscribeOn(sources.files())
-                .flatMap(options -> sources.providers()
-                        .apply(named.provider())
-                        .fetch(KeyReference.named(named.key()))
-                        .map(key -> new NewPrincipalKey(named, options, key)));
+    static NewPrincipalKey fetch(KeyChoice.Named named, KeySources sources) {
+        Options options = options(named, sources);
+        return new NewPrincipalKey(
+                named,
+                options,
+                await(sources.providers().apply(named.provider()).fetch(KeyReference.named(named.key()))));
     }
 
     private static Options options(KeyChoice.Named named, KeySources sources) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
@@ -30,8 +31,6 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * The origin's internal keys that a restore needs. The repository keeps the decrypted keys of most captures. Keys that it does
@@ -41,7 +40,7 @@ final class OriginKeys implements AutoCloseable {
     private final EncryptedFiles encrypted;
     private final OriginFiles files;
     private final TdeFiles restored;
-    // filled by one thread at a time, capture after capture; each entry has keys that no other has
+    // filled capture after capture; each entry has keys that no other has
     private final List<InternalKeys> held = new ArrayList<>();
     private final Map<RelFileLocator, InternalKey> relations = new HashMap<>();
     private final Map<RelFileLocator, Wanted> missing;
@@ -57,55 +56,49 @@ final class OriginKeys implements AutoCloseable {
         this.missing = new HashMap<>(files.wanted());
     }
 
-    /** Emits the keys, which are given. Fails with {@link KeysFailed} if a needed key cannot be had, and says where it is.
+    /** Returns the keys, which are given. Fails with {@link KeysFailed} if a needed key cannot be had, and says where it is.
      *
      * @param completion adds what the restored server needs to the files of the last capture
      */
-    static Mono<OriginKeys> read(
+    static OriginKeys read(
             CaptureReader reader,
             KeyOpening opening,
             EncryptedFiles encrypted,
             OriginFiles.Need need,
             UnaryOperator<TdeFiles> completion) {
-        return Mono.defer(() -> {
-                    OriginFiles files = new OriginFiles(encrypted, need);
-                    return Flux.fromIterable(encrypted.captures())
-                            .transform(inTurn(
-                                    capture -> files(reader, capture).doOnNext(found -> files.accept(capture, found)),
-                                    1))
-                            .then(Mono.just(files));
-                })
-                .flatMap(files -> Mono.defer(() -> {
-                    OriginKeys keys = new OriginKeys(encrypted, files, completion.apply(files.newest()));
-                    return keys.takeFromRepository(reader)
-                            .then(keys.open(reader, opening))
-                            .then(Mono.fromSupplier(keys::complete))
-                            .doOnError(failed -> keys.close())
-                            .doOnCancel(keys::close);
-                }));
+        OriginFiles files = new OriginFiles(encrypted, need);
+        encrypted.captures().forEach(capture -> files.accept(capture, files(reader, capture)));
+        OriginKeys keys = new OriginKeys(encrypted, files, completion.apply(files.newest()));
+        try {
+            keys.takeFromRepository(reader);
+            keys.open(reader, opening);
+            return keys.complete();
+        } catch (RuntimeException | Error failed) {
+            keys.close();
+            throw failed;
+        }
     }
 
-    private static Mono<TdeFiles> files(CaptureReader reader, Capture capture) {
-        return reader.files(capture.node(), capture.capture())
+    private static TdeFiles files(CaptureReader reader, Capture capture) {
+        return await(reader.files(capture.node(), capture.capture())
                 .onErrorMap(
                         ObjectMissing.class,
                         missing -> new IntegrityFailed(
                                 "capture " + capture.capture()
                                         + " of pg_tde's files is missing, which the backup names",
                                 "another repository may have it: --repository; tidemark copy fills this one",
-                                missing));
+                                missing)));
     }
 
-    private Mono<Void> takeFromRepository(CaptureReader reader) {
-        return Flux.fromIterable(encrypted.captures())
-                .transform(inTurn(
-                        capture -> hasAll()
-                                ? Mono.empty()
-                                : reader.keys(capture.node(), capture.capture())
-                                        .doOnNext(kept -> markDamaged(capture, kept))
-                                        .doOnNext(this::take),
-                        1))
-                .then();
+    private void takeFromRepository(CaptureReader reader) {
+        for (Capture capture : encrypted.captures()) {
+            if (!hasAll()) {
+                awaitOptional(reader.keys(capture.node(), capture.capture())).ifPresent(kept -> {
+                    markDamaged(capture, kept);
+                    take(kept);
+                });
+            }
+        }
     }
 
     /**
@@ -128,20 +121,15 @@ final class OriginKeys implements AutoCloseable {
      * Decrypts the keys that are still missing. A principal key that was changed during the backup is fetched in both versions,
      * one that stayed the same only once.
      */
-    private Mono<Void> open(CaptureReader reader, KeyOpening opening) {
-        return Flux.range(0, encrypted.captures().size())
-                .transform(inTurn(
-                        number -> hasAll() || !mayOpenMore(files.headers().get(number))
-                                ? Mono.empty()
-                                : (number == 0
-                                                ? Mono.just(files.newest())
-                                                : files(
-                                                        reader,
-                                                        encrypted.captures().get(number)))
-                                        .flatMap(found -> opening.open(found, Scope.FULL)
-                                                .doOnNext(opened -> take(found, opened))),
-                        1))
-                .then();
+    private void open(CaptureReader reader, KeyOpening opening) {
+        for (int i = 0; i < encrypted.captures().size() && !hasAll(); i++) {
+            if (mayOpenMore(files.headers().get(i))) {
+                TdeFiles found = i == 0
+                        ? files.newest()
+                        : files(reader, encrypted.captures().get(i));
+                take(found, await(opening.open(found, Scope.FULL)));
+            }
+        }
     }
 
     private boolean mayOpenMore(TdeFiles captured) {

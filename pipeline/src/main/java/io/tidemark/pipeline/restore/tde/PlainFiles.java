@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.wal.CreatedTablespaces;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,10 +16,20 @@ import reactor.core.publisher.Mono;
 /**
  * The files of a cluster without pg_tde. They are written as they are stored, except for WAL records that must not be replayed
  * as they are.
- *
- * @param wal changes the WAL in the backup
  */
-record PlainFiles(WalSegmentSize size, OwnWal wal) implements FileChange.Choice {
+public final class PlainFiles implements FileChange.Choice {
+    private final WalSegmentSize size;
+    private final OwnWal wal;
+
+    /**
+     * @param redo where replay begins
+     * @param tablespaces where tablespaces go that the WAL in the backup creates
+     */
+    public PlainFiles(WalSegmentSize size, Lsn redo, CreatedTablespaces tablespaces) {
+        this.size = size;
+        this.wal = new OwnWal(redo, tablespaces, null);
+    }
+
     @Override
     public Mono<FileChange> changeOf(StoredFile file, List<PageSpan> zeros, Supplier<Flux<ByteBuf>> stored) {
         Optional<WalSegmentName> segment = OwnWal.segment(file);

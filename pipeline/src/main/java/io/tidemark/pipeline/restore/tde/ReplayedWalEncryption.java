@@ -22,27 +22,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cipher the cipher of the new WAL key; null if there is none
  */
-record ReplayedWalEncryption(KeyPlan.Wal wal, InternalKey.@Nullable Cipher cipher) {
+record ReplayedWalEncryption(WalOnDisk wal, InternalKey.@Nullable Cipher cipher) {
     /** @throws KeysFailed if the WAL must be encrypted, and the backup has no principal key to wrap the new WAL key */
-    static ReplayedWalEncryption of(TdeFiles origin, KeyPreparation.Replayed replayed, KeyChoice asked) {
-        Optional<InternalKey.Cipher> then = origin.walKeys().flatMap(file -> cipher(file, replayed.from()));
-        LaterKeyFiles later = replayed.later();
+    static ReplayedWalEncryption of(TdeFiles origin, WalLocation from, LaterKeyFiles later, KeyChoice asked) {
+        Optional<InternalKey.Cipher> then = origin.walKeys().flatMap(file -> cipher(file, from));
+
         boolean wasPlain = then.isEmpty() && later.replay().encrypted() == null;
         if (wasPlain && (asked.wal() == KeyChoice.Wal.PLAIN || !later.encryptsWal())) {
-            return new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ON_ORIGIN, null);
+            return new ReplayedWalEncryption(WalOnDisk.PLAIN_AS_ON_ORIGIN, null);
         }
         if (asked.wal() == KeyChoice.Wal.PLAIN) {
-            return new ReplayedWalEncryption(KeyPlan.Wal.PLAIN_AS_ASKED, null);
+            return new ReplayedWalEncryption(WalOnDisk.PLAIN_AS_ASKED, null);
         }
         KeyFileVersion version = version(origin, later.replay().encrypted());
         InternalKey.Cipher chosen = asked.cipher();
         if (chosen != null) {
             NewInternalKeys.requireFits(chosen, version);
-            return new ReplayedWalEncryption(KeyPlan.Wal.ENCRYPTED, chosen);
+            return new ReplayedWalEncryption(WalOnDisk.ENCRYPTED, chosen);
         }
         InternalKey.Cipher strongest = version.hasAes256() ? InternalKey.Cipher.AES_256 : InternalKey.Cipher.AES_128;
-        return new ReplayedWalEncryption(
-                KeyPlan.Wal.ENCRYPTED, later.usesAes256() ? strongest : then.orElse(strongest));
+        return new ReplayedWalEncryption(WalOnDisk.ENCRYPTED, later.usesAes256() ? strongest : then.orElse(strongest));
     }
 
     /** @param encrypted a segment that shows the encryption; null if only the key files show it */

@@ -43,8 +43,8 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     private final ClusterFacts cluster;
     private final Lsn stop;
     private final OriginKeys origin;
-    private final @Nullable NewInternalKeys fresh;
-    private final KeyPlan.Wal posture;
+    private final RelationKeys relations;
+    private final WalOnDisk posture;
     private final WalRangeTable wal;
     private final OwnWal ownWal;
     private final SortedMap<String, byte[]> files;
@@ -56,7 +56,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     /**
      * @param stop the end of the WAL that the backup needs
      * @param origin given
-     * @param fresh given; null if the relations keep their keys
+     * @param relations given
      * @param wal the restored server's WAL keys, given
      * @param ownWal given
      * @param files the files of {@code pg_tde/}
@@ -66,13 +66,13 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             ClusterFacts cluster,
             Lsn stop,
             OriginKeys origin,
-            @Nullable NewInternalKeys fresh,
-            KeyPlan.Wal posture,
+            RelationKeys relations,
+            WalOnDisk posture,
             WalRangeTable wal,
             OwnWal ownWal,
             SortedMap<String, byte[]> files,
             List<String> remarks) {
-        this.fresh = fresh;
+        this.relations = relations;
         this.cluster = cluster;
         this.stop = stop;
         this.origin = origin;
@@ -127,7 +127,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
 
     /** Returns whether a relation gets a new key for AES-256. */
     boolean hasNewAes256() {
-        return fresh != null && fresh.hasAes256();
+        return relations.hasNewAes256();
     }
 
     /**
@@ -148,7 +148,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
         return new ReplayedSegment(segment, cluster.segmentSize(), written, ownWal.rulesOfOld(segment), wal, out);
     }
 
-    KeyPlan.Wal posture() {
+    WalOnDisk posture() {
         return posture;
     }
 
@@ -215,12 +215,11 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     }
 
     private FileChange changeOfRelation(StoredFile file, RelationSegment relation, List<PageSpan> zeros) {
-        if (file.state() == FileState.PLAIN || (file.state() == FileState.AS_FOUND && fresh == null)) {
+        if (file.state() == FileState.PLAIN || (file.state() == FileState.AS_FOUND && !relations.areNew())) {
             return FileChange.NONE;
         }
-        InternalKey key = fresh == null
-                ? originsKey(relation.locator())
-                : fresh.of(relation.locator()).orElseThrow();
+        InternalKey key =
+                relations.areNew() ? relations.of(relation.locator()).orElseThrow() : originsKey(relation.locator());
         if (file.state() == FileState.AS_FOUND) {
             return new KeyReplacement(file.path(), relation, blocksPerFile(file), originsKey(relation.locator()), key);
         }
@@ -247,8 +246,6 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
         wal.close();
         ownWal.close();
         origin.close();
-        if (fresh != null) {
-            fresh.close();
-        }
+        relations.close();
     }
 }

@@ -44,7 +44,7 @@ final class SpanSearchTest {
     }
 
     private Span span() {
-        return repository.source().span(null).orElseThrow();
+        return SpanSearch.spanOf(repository.source(), null).orElseThrow();
     }
 
     @Test
@@ -133,6 +133,6 @@ final class SpanSearchTest {
 
     @Test
     void emptyRepository_hasNoSpan() {
-        assertThat(repository.source().span(null)).isEmpty();
+        assertThat(SpanSearch.spanOf(repository.source(), null)).isEmpty();
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.Backups;
 import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.Requests;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreRequest.Action;
 import io.tidemark.pipeline.restore.RestoreRequest.Inclusion;
@@ -122,9 +123,11 @@ final class TargetChoiceTest {
         RestoreRequest early = RestoreRequest.latest(Path.of("/new")).withTarget(time("2026-11-27T11:30:00Z"));
 
         assertThat(timeline(wal, early)).isEqualTo(new TimelineId(1));
-        assertThat(timeline(wal, early.withFollow(RestoreRequest.Follow.LATEST)))
+        assertThat(timeline(wal, Requests.withFollow(early, RestoreRequest.Follow.LATEST)))
                 .isEqualTo(new TimelineId(2));
-        assertThat(timeline(wal, RestoreRequest.latest(Path.of("/new")).withFollow(RestoreRequest.Follow.CURRENT)))
+        assertThat(timeline(
+                        wal,
+                        Requests.withFollow(RestoreRequest.latest(Path.of("/new")), RestoreRequest.Follow.CURRENT)))
                 .isEqualTo(new TimelineId(1));
     }
 
@@ -265,7 +268,7 @@ final class TargetChoiceTest {
             RecoveryTarget target,
             @Nullable TimelineId timeline,
             @Nullable BackupLabel backup) {
-        RestoreRequest request = new RestoreRequest(
+        RestoreRequest request = Requests.of(
                 Path.of("/new"),
                 target,
                 Inclusion.INCLUSIVE,

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.restore.TdeBench;
 import io.tidemark.pipeline.restore.TdeOrigin;
 import io.tidemark.pipeline.restore.TestBackup;
 import io.tidemark.pipeline.restore.Wal;
+import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
@@ -110,7 +111,7 @@ final class WalAsFoundTest {
         RestorePlan plan = bench.plan(sources(), KeyChoice.ORIGINS);
 
         assertThat(plan.through()).contains(OUTAGE.toString());
-        assertThat(String.join("\n", plan.lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("reaches     0/7000000", "--through " + OUTAGE, "last segment archived 2026-11-27 03:00:00Z");
     }
 
@@ -222,7 +223,7 @@ final class WalAsFoundTest {
         capture = origin.captured(bench.repository, origin.files(), 2, TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
 
-        assertThat(String.join("\n", bench.plan(sources(), KeyChoice.ORIGINS).lines(ZoneOffset.UTC)))
+        assertThat(String.join("\n", PlanText.lines(bench.plan(sources(), KeyChoice.ORIGINS), ZoneOffset.UTC)))
                 .contains("replayed WAL encrypted");
     }
 
@@ -282,7 +283,7 @@ final class WalAsFoundTest {
     }
 
     private static String needed(RestorePlan plan) {
-        return String.join("\n", plan.lines(ZoneOffset.UTC));
+        return String.join("\n", PlanText.lines(plan, ZoneOffset.UTC));
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
@@ -63,16 +63,14 @@ final class DatabaseChoiceTest {
     @Test
     void roomOnTheDisk_isThatOfTheRestoredDatabases() {
         ManifestSurvey survey = ManifestSurvey.of(Flux.just(
-                        Backups.header("20261127T020000Z-0a1b2c", 1, "0/3000028", "0/30000A0", "2026-11-27T02:00:00Z"),
-                        file("PG_VERSION", 3),
-                        file("base/16400/16500", 8192),
-                        file("base/16401/16500", 1L << 50),
-                        file("global/pg_control", 8192)))
-                .block();
+                Backups.header("20261127T020000Z-0a1b2c", 1, "0/3000028", "0/30000A0", "2026-11-27T02:00:00Z"),
+                file("PG_VERSION", 3),
+                file("base/16400/16500", 8192),
+                file("base/16401/16500", 1L << 50),
+                file("global/pg_control", 8192)));
 
-        assertThat(survey.bytesOnDisk(new DatabaseChoice(Map.of()))).isEqualTo((1L << 50) + 16_387);
-        assertThat(survey.bytesOnDisk(new DatabaseChoice(Map.of(16_401L, "archive"))))
-                .isEqualTo(16_387);
+        assertThat(survey.bytesOnDisk(Set.of())).isEqualTo((1L << 50) + 16_387);
+        assertThat(survey.bytesOnDisk(Set.of(16_401L))).isEqualTo(16_387);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.Backups;
 import io.tidemark.pipeline.restore.PresentCluster;
 import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.Requests;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreRequest.Onto;
@@ -74,7 +75,7 @@ final class InPlaceTest {
     }
 
     private RestoreRequest inPlace(Map<Path, Path> locations) {
-        return PresentCluster.sameCluster(target, locations).withOnto(Onto.RENAMED_CLUSTER);
+        return Requests.withOnto(PresentCluster.sameCluster(target, locations), Onto.RENAMED_CLUSTER);
     }
 
     private RestorePlan plan() {

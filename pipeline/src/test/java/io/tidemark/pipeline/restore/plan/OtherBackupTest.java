@@ -138,10 +138,10 @@ final class OtherBackupTest {
 
     /** Returns the same plan with another store for its repository. */
     private RestorePlan from(ObjectStore store, RestorePlan plan) {
-        RestorePlan.Draft draft = plan.draft();
+        Draft draft = plan.draft();
         return new RestorePlan(
                 plan.request(),
-                new RestorePlan.Draft(
+                new Draft(
                         repository.source("local", store),
                         draft.system(),
                         draft.choice(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.Backups;
+import io.tidemark.pipeline.restore.Requests;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.Running;
@@ -46,7 +47,7 @@ final class StartCommandTest {
         RestoreRequest latest = RestoreRequest.latest(target);
         RestorePlan plan = Running.plan(
                 repository,
-                new RestoreRequest(
+                Requests.of(
                         target,
                         latest.target(),
                         latest.inclusion(),
@@ -59,7 +60,7 @@ final class StartCommandTest {
                         latest.locations(),
                         latest.keys()));
         Running.run(plan);
-        return plan.startCommand(scratch.resolve("etc"));
+        return new StartCommand(scratch.resolve("etc")).of(plan);
     }
 
     @Test

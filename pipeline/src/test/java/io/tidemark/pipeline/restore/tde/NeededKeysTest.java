@@ -6,6 +6,7 @@ import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
@@ -40,16 +41,18 @@ final class NeededKeysTest {
         }
         KeyChange rotation = new KeyChange(Lsn.parse("0/3000050"), KeyChange.What.ROTATE_KEY, 78, 1, "main");
 
-        List<NeededKey> needed = new NeededKeys(DatabaseKeys.asDescribed(), TdeFiles.of(files, Instant.EPOCH))
-                .of(List.of(rotation))
-                .block();
+        List<NeededKey> needed = new NeededKeys(
+                        DatabaseKeys.asDescribed(),
+                        TdeFiles.of(files, Instant.EPOCH),
+                        change -> TdeFiles.of(files, Instant.EPOCH))
+                .of(List.of(rotation));
 
         assertThat(needed).hasSize(3);
         assertThat(needed.get(0).line()).isEqualTo("\"main\" of own (database 77), for 77_keys");
         assertThat(needed.get(1).line()).isEqualTo("\"first\" of own (database 78), for 78_keys");
         assertThat(needed.get(2).line())
                 .startsWith("\"main\" of own (database 78), for WAL from 0/3000050 on: CANNOT BE HAD from here");
-        assertThat(needed.get(2).json().get("database").getAsLong()).isEqualTo(78);
+        assertThat(Json.of(needed.get(2).report())).contains("\"database\":78,");
     }
 
     /**
@@ -65,15 +68,15 @@ final class NeededKeysTest {
         PrincipalKeys principals = new PrincipalKeys(provider -> new Silent(provider.name()));
         KeyChange rotation = new KeyChange(Lsn.parse("0/3000050"), KeyChange.What.ROTATE_KEY, 77, 1, "next");
 
-        List<NeededKey> needed = new NeededKeys(principals, TdeFiles.of(files, Instant.EPOCH))
-                .of(List.of(rotation))
-                .block();
+        List<NeededKey> needed = new NeededKeys(
+                        principals, TdeFiles.of(files, Instant.EPOCH), change -> TdeFiles.of(files, Instant.EPOCH))
+                .of(List.of(rotation));
 
         assertThat(needed).hasSize(2);
         assertThat(needed.get(1).line())
                 .isEqualTo("\"next\" of own (database 77), for WAL from 0/3000050 on: a key is there, and nothing shows"
                         + " that it is this one: the server does not tell its name");
-        assertThat(needed.get(1).json().toString())
+        assertThat(Json.of(needed.get(1).report()))
                 .contains("\"available\":true", "\"doubt\":\"the server does not tell its name\"");
     }
 

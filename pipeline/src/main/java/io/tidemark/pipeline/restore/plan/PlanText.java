@@ -1,0 +1,112 @@
+package io.tidemark.pipeline.restore.plan;
+
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.branch.BranchName;
+import io.tidemark.pipeline.restore.files.LinkedDirectory;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.time.TargetTime;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Prints a plan as text. */
+public final class PlanText {
+    private PlanText() {}
+
+    public static List<String> lines(RestorePlan plan, ZoneId here) {
+        Draft draft = plan.draft();
+        Header backup = draft.backup();
+        List<String> lines = new ArrayList<>();
+        lines.add("target      " + plan.request().target().describe(here)
+                + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE ? ", without it" : ""));
+        lines.add("timeline    " + draft.path().timeline().number() + ", "
+                + draft.choice().why() + " (path: " + draft.path() + ")");
+        if (draft.tree().size() > 1) {
+            draft.tree().forEach(line -> lines.add("            " + line));
+        }
+        lines.add("repository  " + plan.source().name() + " ("
+                + plan.source().store().location() + ")"
+                + (plan.repositories().size() > 1 ? "; WAL also from " + others(plan) : ""));
+        lines.add("backup      " + backup.label() + ", " + backup.backup() + ", system "
+                + backup.cluster().systemIdentifier() + ", PostgreSQL "
+                + backup.cluster().postgres());
+        lines.add("            stop " + backup.stop().lsn() + " on timeline "
+                + backup.timeline().number() + " at "
+                + TargetTime.print(backup.stop().time(), here));
+        lines.add("files       " + plan.files() + " of " + size(plan.bytes()) + ", at most " + size(plan.storedBytes())
+                + " to fetch from " + plan.survey().packs().size() + " packs");
+        PlannedKeys keys = plan.keys();
+        if (keys != null) {
+            List<String> said = keys.found().lines();
+            lines.add("pg_tde      " + said.get(0));
+            said.stream().skip(1).forEach(line -> lines.add("            " + line));
+        }
+        lines.add("WAL         " + wal(draft));
+        BranchName branch = draft.branch().name();
+        if (branch != null) {
+            lines.add("branch      " + branch + ", " + draft.branch().why() + ": the other branches are not replayed");
+        }
+        lines.add("reaches     " + draft.end() + lastSegment(plan));
+        lines.add("last commit " + lastCommit(draft, here) + archived(draft, here));
+        lines.add("directory   " + plan.places().root());
+        for (LinkedDirectory place : plan.places().outside()) {
+            lines.add("            " + place.link() + " -> " + place.directory()
+                    + (place.directory().equals(place.origin()) ? "" : " (was " + place.origin() + ")"));
+        }
+        if (plan.places().at(RestoredPaths.WAL).isEmpty()) {
+            lines.add("            pg_wal lies in it; --tablespace-map pg_wal=DIR puts it on a disk of its own");
+        }
+        lines.add("settings    in postgresql.auto.conf:");
+        plan.settings().forEach(setting -> lines.add("            " + setting.line()));
+        plan.notes().forEach(note -> lines.add("note        " + note));
+        return lines;
+    }
+
+    private static String others(RestorePlan plan) {
+        return String.join(
+                ", ",
+                plan.repositories().stream()
+                        .filter(name -> !name.equals(plan.source().name()))
+                        .toList());
+    }
+
+    private static String wal(Draft draft) {
+        if (draft.wal().through() == null) {
+            return "none in the archive from " + draft.wal().first() + " on: there is only the WAL in the backup";
+        }
+        WalSegmentSize size = draft.segmentSize();
+        return draft.wal().segments() + " segments from " + draft.wal().first() + ", "
+                + size(draft.wal().segments() * size.bytes()) + " to replay at most, about "
+                + size(draft.wal().storedBytes()) + " to fetch";
+    }
+
+    private static String lastSegment(RestorePlan plan) {
+        return plan.through().map(segment -> ", through segment " + segment).orElse("");
+    }
+
+    private static String lastCommit(Draft draft, ZoneId here) {
+        Instant last = draft.lastCommit();
+        return last == null ? "none known since the backup" : TargetTime.print(last, here);
+    }
+
+    private static String archived(Draft draft, ZoneId here) {
+        Instant last = draft.lastArchived();
+        return last == null ? "" : "; last segment archived " + TargetTime.print(last, here);
+    }
+
+    /** Returns a size such as {@code 1.4 GiB}. */
+    static String size(long bytes) {
+        String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
+        double value = bytes;
+        int unit = 0;
+        while (value >= 1024 && unit < units.length - 1) {
+            value /= 1024;
+            unit++;
+        }
+        return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, units[unit]);
+    }
+}
