@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.branch;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -13,7 +12,6 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
-import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
@@ -21,7 +19,6 @@ import io.tidemark.pipeline.restore.branch.WalBranches.Level;
 import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -50,10 +47,7 @@ public final class BranchChoice {
     private final Header backup;
     private final WalSegmentSize size;
     private final BranchReading reading;
-    /**
-     * The names of rivals whose seal fits no key. Anybody who may write into the repository may have put them there, so they
-     * are not considered.
-     */
+    /** The names of the rivals that no key opens. */
     private final Set<String> forged = new ConcurrentSkipListSet<>();
 
     public BranchChoice(
@@ -238,27 +232,11 @@ public final class BranchChoice {
 
     /** Emits each different content that the repository has of a segment. */
     private Flux<StoredContent> contents(WalSegmentName segment) {
-        List<CatalogName> names = new ArrayList<>();
-        names.add(new CatalogName.Segment(system.system(), segment));
-        names.addAll(system.rivalsOf(segment));
-        return Flux.fromIterable(names)
-                .transform(inTurn(
-                        name -> catalog.content(segment.toString(), name)
-                                .onErrorResume(
-                                        ForeignObject.class,
-                                        why -> isRival(name)
-                                                ? Mono.fromRunnable(() -> forged.add(
-                                                        name.objectName().value()))
-                                                : Mono.error(why))
-                                .onErrorResume(
-                                        BranchReading::isDamage,
-                                        why -> Mono.just(StoredContent.damaged(segment.toString(), name))),
-                        1))
-                .distinct(one -> one.sha256().isEmpty() ? one.object().value() : one.sha256());
-    }
-
-    private static boolean isRival(CatalogName name) {
-        return name.original() instanceof CatalogName.Rival;
+        return catalog.contents(
+                segment.toString(),
+                new CatalogName.Segment(system.system(), segment),
+                system.rivalsOf(segment),
+                rival -> forged.add(rival.objectName().value()));
     }
 
     private void join(WalBranches tree, Level level, @Nullable Level next, NavigableSet<Lsn> twice) {

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
+import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.SegmentJoint;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -35,7 +36,7 @@ import reactor.core.publisher.Mono;
  * Reads the segments with several contents, and their neighbours. Finds out which content continues which, and what the records
  * in them say.
  */
-public final class BranchReading {
+final class BranchReading {
     private static final int MAIN_DATA_BYTES = 1 << 10;
 
     private final RestoreSource source;
@@ -173,17 +174,10 @@ public final class BranchReading {
         return await(Buffers.used(bytes(behind), buffer -> joint.feed(buffer.nioBuffer()))
                 .takeUntil(fed -> joint.isDecided())
                 .then(Mono.fromSupplier(joint::holds))
-                .onErrorReturn(BranchReading::isDamage, false));
+                .onErrorReturn(CatalogReader::isDamage, false));
     }
 
     private Flux<ByteBuf> bytes(StoredContent content) {
         return source.objects().file(content.object(), size.bytes(), facts -> {});
-    }
-
-    public static boolean isDamage(Throwable error) {
-        return error instanceof ObjectMissing
-                || error instanceof ForeignObject
-                || error instanceof IntegrityFailed
-                || error instanceof DamagedObject;
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 /**
  * Checks the files that an interrupted restore of another backup has left, before this restore removes them. The directory was
  * empty when that restore began, so all files should be its own. If somebody has put another file there since, the restore
- * stops. Blocks: for the scheduler of files.
+ * stops. Blocks.
  */
 public final class InterruptedRestore {
     /** The names that a data directory can have, besides those in this backup, and the names of files that a restore writes. */

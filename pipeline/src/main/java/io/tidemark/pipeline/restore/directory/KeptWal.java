@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The WAL of the old cluster that the restored {@code pg_wal} gets, because the repository does not have it. Recovery replays it
- * there, and the server archives it afterwards. Blocks: for the scheduler of files.
+ * there, and the server archives it afterwards. Blocks.
  *
  * @param files where each file is when the plan is made
  * @param ready the files that are complete, so that PostgreSQL can archive them

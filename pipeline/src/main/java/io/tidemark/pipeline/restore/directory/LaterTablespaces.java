@@ -20,8 +20,7 @@ import java.util.Set;
 
 /**
  * The directories of tablespaces that are newer than the backup. With {@code --same-cluster}, recovery creates these tablespaces
- * where the origin had them. It stops if a directory is missing or has files of another cluster, so the plan looks first. Blocks:
- * for the scheduler of files.
+ * where the origin had them. It stops if a directory is missing or has files of another cluster, so the plan looks first. Blocks.
  *
  * @param old those of the cluster that the restore writes over. Their files are set aside
  * @param missing those that the restore makes

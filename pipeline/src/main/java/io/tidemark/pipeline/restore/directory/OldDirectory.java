@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Surveys the data directory that a restore replaces, for {@code --delta} and {@code --in-place} alike: its links, its mount
  * points, its owner, and what is not PostgreSQL's. What the restore does not understand stays. {@link WalSurvey} looks at the WAL,
- * and {@link ServerSigns} for a server. Looks and changes nothing. Blocks: for the scheduler of files.
+ * and {@link ServerSigns} for a server. Looks and changes nothing. Blocks.
  */
 public final class OldDirectory {
     /** The directories whose content is the data of the cluster. A backup replaces all of it. */

@@ -31,8 +31,7 @@ import java.util.regex.Pattern;
  *
  * <p>Its directory {@code DIR} is renamed to {@code DIR.old-TIME}. A tablespace or a {@code pg_wal} outside of it may be a
  * mount point, which cannot be renamed. There the old files are moved into a subdirectory {@code old-TIME}, and the old
- * cluster's links are changed to lead to it. If this is interrupted at any moment, the next run continues it. Blocks: for the
- * scheduler of files.
+ * cluster's links are changed to lead to it. If this is interrupted at any moment, the next run continues it. Blocks.
  */
 public final class RenamedCluster {
     private static final String OLD = "old-";

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * What a plan has decided about the cluster that the restore replaces. For a restore into an empty directory all parts are empty.
- * Blocks: for the scheduler of files.
+ * Blocks.
  *
  * @param wal its WAL that the repository does not have
  * @param files its files and links that the restored directory has too

@@ -41,7 +41,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Reads and copies WAL files on this host. What pg_tde has encrypted is decrypted in memory. Blocks: for the scheduler of files.
+ * Reads and copies WAL files on this host. What pg_tde has encrypted is decrypted in memory. Blocks.
  */
 final class WalFiles {
     /** Source: PostgreSQL 17, XLogLongPageHeaderData (xlog_internal.h). */

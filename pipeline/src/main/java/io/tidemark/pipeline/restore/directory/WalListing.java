@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The WAL files in one directory, sorted by what their first pages say. Segments that wait to be written are left out. Blocks: for
- * the scheduler of files.
+ * The WAL files in one directory, sorted by what their first pages say. Segments that wait to be written are left out. Blocks.
  */
 final class WalListing {
     private static final int LONG_HEADER = 0x2;

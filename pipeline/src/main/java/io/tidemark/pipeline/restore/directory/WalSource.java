@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory on this host that may have WAL which no repository has. Blocks: for the scheduler of files.
+ * A directory on this host that may have WAL which no repository has. Blocks.
  *
  * @param directory with all links resolved
  * @param cluster the data directory that it belongs to; null if that is lost, or if the WAL was kept apart from it

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.history;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -9,12 +11,16 @@ import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.log.SegmentEnding;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.StoredContent;
+import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -47,7 +53,7 @@ public final class CatalogReader {
     }
 
     /** Emits what an object says about the file that it holds. Empty if there is no such object. */
-    public Mono<StoredContent> content(String file, CatalogName name) {
+    private Mono<StoredContent> content(String file, CatalogName name) {
         return SecondObject.readWithFallback(
                         source.objects(),
                         name.objectName(),
@@ -56,6 +62,36 @@ public final class CatalogReader {
                                 .map(facts -> StoredContent.of(
                                         file, ObjectNames.parse(found).orElse(name), facts)))
                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty());
+    }
+
+    /**
+     * Emits each different content that the repository has of a file. An object that cannot be opened counts as a content of its own.
+     *
+     * @param forged gets the rivals that no key opens. Anybody who may write into the repository may have put them there, so they are left out
+     */
+    public Flux<StoredContent> contents(
+            String file, CatalogName first, Collection<? extends CatalogName> rivals, Consumer<CatalogName> forged) {
+        return Flux.<CatalogName>fromIterable(rivals)
+                .startWith(first)
+                .transform(inTurn(
+                        name -> content(file, name)
+                                .onErrorResume(
+                                        ForeignObject.class,
+                                        why -> name.original() instanceof CatalogName.Rival
+                                                ? Mono.fromRunnable(() -> forged.accept(name))
+                                                : Mono.error(why))
+                                .onErrorResume(
+                                        CatalogReader::isDamage, why -> Mono.just(StoredContent.damaged(file, name))),
+                        1))
+                .distinct(one -> one.sha256().isEmpty() ? one.object().value() : one.sha256());
+    }
+
+    /** Returns whether the error is about one object, which is missing or cannot be opened. */
+    public static boolean isDamage(Throwable error) {
+        return error instanceof ObjectMissing
+                || error instanceof ForeignObject
+                || error instanceof IntegrityFailed
+                || error instanceof DamagedObject;
     }
 
     /** Emits when an object was written, as the object itself says. */

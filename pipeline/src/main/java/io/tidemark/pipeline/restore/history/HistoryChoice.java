@@ -1,27 +1,21 @@
 package io.tidemark.pipeline.restore.history;
 
-import static io.tidemark.sinks.InTurn.inTurn;
-
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.SecondObject;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.branch.BranchReading;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.branch.StoredContent;
 import io.tidemark.pipeline.restore.time.TargetTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -43,29 +37,15 @@ public final class HistoryChoice {
 
     /** Reads the history file that the user has chosen, or else the one that was stored first. */
     public Mono<StoredHistory> history(Restorable system, TimelineId timeline) {
-        List<CatalogName> names = new ArrayList<>();
-        names.add(new CatalogName.History(system.system(), timeline));
-        names.addAll(system.rivalsOf(timeline));
-        if (names.size() == 1) {
+        if (system.rivalsOf(timeline).isEmpty()) {
             return StoredHistory.read(source.objects(), system.system(), timeline);
         }
-        String file = timeline + ".history";
-        return Flux.fromIterable(names)
-                .transform(inTurn(
-                        name -> new CatalogReader(source)
-                                .content(file, name)
-                                // the seal of this object fits no key: anybody who may write into the repository may
-                                // have put it there
-                                .onErrorResume(
-                                        ForeignObject.class,
-                                        why -> name.original() instanceof CatalogName.Rival
-                                                ? Mono.empty()
-                                                : Mono.error(why))
-                                .onErrorResume(
-                                        BranchReading::isDamage, why -> Mono.just(StoredContent.damaged(file, name))),
-                        1))
-                .distinct(
-                        content -> content.sha256().isEmpty() ? content.object().value() : content.sha256())
+        return new CatalogReader(source)
+                .contents(
+                        timeline + ".history",
+                        new CatalogName.History(system.system(), timeline),
+                        system.rivalsOf(timeline),
+                        forged -> {})
                 .collectList()
                 .flatMap(contents -> history(system, timeline, contents));
     }

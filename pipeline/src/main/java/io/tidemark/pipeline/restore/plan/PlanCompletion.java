@@ -38,6 +38,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -176,16 +177,11 @@ public final class PlanCompletion {
         requireSpace(root, survey, contents.databases(), start);
 
         ServerPlan server = new ServerPlan(request, draft, contents);
-        server.addRecovery(restoreCommand, repositories);
-        server.keepUntilArchived(wal);
-        server.addNeededByReplay(OldDirectory.clustersAt(request, root), wal.needed());
-        server.addTablespacesAndDatabases();
-        failures.forEach(why -> server.note("a repository was left out: " + why.getMessage()));
-        server.addNotes(PlanNotes.of(request, draft, survey, start, old.files()));
-        server.addNotes(old.notes(request, start, root));
-        server.noteEndOfTimeline();
-        server.addKeys();
-        server.addCopy();
+        List<String> notes = new ArrayList<>();
+        failures.forEach(why -> notes.add("a repository was left out: " + why.getMessage()));
+        notes.addAll(PlanNotes.of(request, draft, survey, start, old.files()));
+        notes.addAll(old.notes(request, start, root));
+        server.complete(restoreCommand, repositories, root, wal, notes);
         return new RestorePlan(
                 request,
                 draft,

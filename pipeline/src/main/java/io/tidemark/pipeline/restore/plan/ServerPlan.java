@@ -2,10 +2,10 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptWal;
+import io.tidemark.pipeline.restore.directory.OldDirectory;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedSettings;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
@@ -14,6 +14,7 @@ import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects how the restored server is configured, and what the user should know before the restore begins. Settings and notes
- * keep the order of the calls. One use.
+ * Collects how the restored server is configured, and what the user should know before the restore begins. One use.
  */
 final class ServerPlan {
     private final RestoreRequest request;
@@ -81,21 +81,38 @@ final class ServerPlan {
         return notes;
     }
 
-    void note(String note) {
-        notes.add(note);
-    }
-
-    void addNotes(List<String> more) {
-        notes.addAll(more);
-    }
-
     /**
-     * Adds the settings that lead recovery to the target.
+     * Adds all settings and notes. Blocks.
      *
      * @param repositories the repositories that recovery asks for WAL
-     *
+     * @param root the data directory
+     * @param others the notes of the rest of the plan
      */
-    void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
+    void complete(
+            RestoreCommandLine restoreCommand, List<String> repositories, Path root, KeptWal wal, List<String> others)
+            throws IOException {
+        addRecovery(restoreCommand, repositories);
+        keepUntilArchived(wal);
+        // PostgreSQL stops or pauses the replay if these are lower than on the origin. The last WAL of the clusters in
+        // this place may be replayed too.
+        RaisedSettings raised = RaisedSettings.of(
+                contents.replayed().orHigherIn(OldDirectory.clustersAt(request, root), wal.needed()),
+                contents.knownConfiguration());
+        settings.addAll(raised.settings());
+        notes.addAll(raised.notes());
+        addTablespacesAndDatabases();
+        notes.addAll(others);
+        if (fork != null) {
+            notes.add("timeline " + draft.path().timeline().number()
+                    + " has no WAL in the archive yet: recovery ends where it begins, at " + fork
+                    + ", and does not replay what the timeline before it has written after that");
+        }
+        addKeys();
+        addCopy();
+    }
+
+    /** Adds the settings that lead recovery to the target. */
+    private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
         LastTransaction.End end = contents.end();
         RestoreRequest aimed = draft.stop()
                 .replacing(request)
@@ -140,7 +157,7 @@ final class ServerPlan {
     }
 
     /** Lets the WAL that only the old cluster had stay in {@code pg_wal}, until the server can archive it. */
-    void keepUntilArchived(KeptWal wal) {
+    private void keepUntilArchived(KeptWal wal) {
         WalSegmentSize size = draft.segmentSize();
         wal.firstToArchive()
                 .filter(first -> request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
@@ -150,20 +167,7 @@ final class ServerPlan {
                         settings, draft.end().distanceFrom(first.start(size)) + size.bytes()));
     }
 
-    /**
-     * Adds settings that must be as high as on the origin, because PostgreSQL stops or pauses the replay otherwise. Blocks.
-     *
-     * @param present clusters in the place of the restore whose last WAL may be replayed too
-     * @param inOldWal the highest values in that WAL
-     */
-    void addNeededByReplay(List<Path> present, StandbySettings inOldWal) {
-        RaisedSettings raised =
-                RaisedSettings.of(contents.replayed().orHigherIn(present, inOldWal), contents.knownConfiguration());
-        settings.addAll(raised.settings());
-        notes.addAll(raised.notes());
-    }
-
-    void addTablespacesAndDatabases() {
+    private void addTablespacesAndDatabases() {
         LastTransaction.End end = contents.end();
         if (end != null) {
             notes.add(end.note());
@@ -184,16 +188,8 @@ final class ServerPlan {
         }
     }
 
-    void noteEndOfTimeline() {
-        if (fork != null) {
-            notes.add("timeline " + draft.path().timeline().number()
-                    + " has no WAL in the archive yet: recovery ends where it begins, at " + fork
-                    + ", and does not replay what the timeline before it has written after that");
-        }
-    }
-
     /** Adds what a server needs on which pg_tde encrypts data. */
-    void addKeys() {
+    private void addKeys() {
         settings.addAll(contents.tde().settings());
         PlannedKeys planned = contents.tde().keys();
         if (planned == null) {
@@ -213,7 +209,7 @@ final class ServerPlan {
      * Keeps a copy from acting on the origin, and on servers that work with the origin. This comes last, because it replaces
      * settings.
      */
-    void addCopy() {
+    private void addCopy() {
         if (request.lineage() != RestoreRequest.Lineage.COPY) {
             return;
         }
