@@ -52,7 +52,7 @@ public record RecoveryProbe(
         TimelinesInUse inUse = info.systems().stream()
                 .filter(one -> span != null && one.system().equals(span.system()))
                 .findFirst()
-                .map(one -> TimelinesInUse.of(opened, one))
+                .map(one -> SpanSearch.timelinesInUse(opened, one))
                 .orElse(TimelinesInUse.NO_CHOICE);
         if (inUse.isUndecided()) {
             TimelineId newest = inUse.newest().orElseThrow();

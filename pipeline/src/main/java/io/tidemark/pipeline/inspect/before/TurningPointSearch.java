@@ -19,6 +19,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -71,7 +72,7 @@ public final class TurningPointSearch {
                 awaitOptional(ArchivedLog.of(repository, asked.system())).orElseThrow(noWal);
         List<LogSpan> spans = await(log.spans());
         if (spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST) {
-            TimelinesInUse inUse = TimelinesInUse.of(repository, log.system());
+            TimelinesInUse inUse = SpanSearch.timelinesInUse(repository, log.system());
             if (inUse.isUndecided()) {
                 throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
             }

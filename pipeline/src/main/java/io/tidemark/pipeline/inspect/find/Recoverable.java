@@ -48,7 +48,7 @@ public record Recoverable(
         try {
             var read = await(Mono.zip(
                     sequential(() -> SpanSearch.spanOf(RestoreSource.of(repository), system.system())),
-                    sequential(() -> TimelinesInUse.of(repository, system)),
+                    sequential(() -> SpanSearch.timelinesInUse(repository, system)),
                     sequential(() -> LogSearch.of(repository, system.system()).orElse(null))
                             .flatMap(search -> Mono.zip(
                                     sequential(search::lastCommit),

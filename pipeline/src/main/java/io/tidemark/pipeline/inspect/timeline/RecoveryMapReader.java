@@ -14,6 +14,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.time.Instant;
@@ -69,7 +70,7 @@ public final class RecoveryMapReader {
         Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();
         for (Inventory system : read.getT1().systems()) {
             try {
-                TimelinesInUse inUse = TimelinesInUse.of(repository, system);
+                TimelinesInUse inUse = SpanSearch.timelinesInUse(repository, system);
                 inUse.parallel().forEach(one -> doubts.add("which timeline is production: " + one));
                 abandoned.put(system.system(), Set.copyOf(inUse.abandoned()));
             } catch (IntegrityFailed | RefusedForSafety shown) {

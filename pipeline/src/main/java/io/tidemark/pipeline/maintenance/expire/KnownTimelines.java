@@ -17,6 +17,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.retention.KnownTimeline;
+import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
@@ -91,7 +92,7 @@ final class KnownTimelines {
     Mono<List<KnownTimeline>> lines(RootInfo info, List<KnownTimeline> all) {
         return Flux.fromIterable(info.systems())
                 .transform(inTurn(
-                        system -> sequential(() -> TimelinesInUse.of(repository, system))
+                        system -> sequential(() -> SpanSearch.timelinesInUse(repository, system))
                                 .map(KnownTimelines::mayBeProduction)
                                 // If a history file is missing, or no backup leads anywhere, each timeline may be the
                                 // one.

@@ -6,9 +6,11 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -191,5 +193,14 @@ public final class SpanSearch {
                 .flatMap(system.wal()::extent)
                 .map(LogSpan::last)
                 .orElse(null);
+    }
+
+    /** Looks at a system of a repository. Lists the repository again, but only if the system has several timelines. */
+    public static TimelinesInUse timelinesInUse(Repository repository, Inventory system) {
+        return system.timelines().size() < 2 ? TimelinesInUse.NO_CHOICE : timelinesInUse(repository, system.system());
+    }
+    /** Fails with the store's errors, and as a restore does if a history file is missing. */
+    public static TimelinesInUse timelinesInUse(Repository repository, SystemIdentifier system) {
+        return of(RestoreSource.of(repository), system).map(SpanSearch::inUse).orElse(TimelinesInUse.NO_CHOICE);
     }
 }

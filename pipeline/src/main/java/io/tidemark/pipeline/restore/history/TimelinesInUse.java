@@ -1,9 +1,6 @@
 package io.tidemark.pipeline.restore.history;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.restore.RestoreSource;
 import java.util.Collections;
@@ -36,18 +33,6 @@ public record TimelinesInUse(
         lines = List.copyOf(lines);
         parallel = List.copyOf(parallel);
         stillWritten = List.copyOf(stillWritten);
-    }
-
-    /** Looks at a system of a repository. Lists the repository again, but only if the system has several timelines. */
-    public static TimelinesInUse of(Repository repository, Inventory system) {
-        return system.timelines().size() < 2 ? NO_CHOICE : of(repository, system.system());
-    }
-
-    /** Fails with the store's errors, and as a restore does if a history file is missing. */
-    public static TimelinesInUse of(Repository repository, SystemIdentifier system) {
-        return SpanSearch.of(RestoreSource.of(repository), system)
-                .map(SpanSearch::inUse)
-                .orElse(NO_CHOICE);
     }
 
     /** Whether a restore asks which timeline is meant. */
