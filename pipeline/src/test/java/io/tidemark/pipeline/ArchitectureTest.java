@@ -276,6 +276,22 @@ final class ArchitectureTest {
     }
 
     @Test
+    void console_isUsedByTheCommandLineAlone() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.tidemark.pipeline.cli..",
+                        "io.tidemark.pipeline",
+                        "io.tidemark.pipeline.engine",
+                        "io.tidemark.pipeline.engine.console")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("io.tidemark.pipeline.engine.console.Console")
+                .because("operations also run in the daemon, which prints nothing for them")
+                .check(ALL);
+    }
+
+    @Test
     void logging_staysOffTheFastClassPath() {
         noClasses()
                 .that()
