@@ -38,7 +38,7 @@ final class ServerFilesBackupTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String FROM_FILES = "from the server's files";
     private static final String HELD = "SELECT count(*) FROM pg_stat_activity WHERE pid <> pg_backend_pid()"
-            + " AND (query LIKE '%pg_backup_st%' OR query = 'select 1')";
+            + " AND (query LIKE 'select pg_backup_start(%' OR query LIKE '%from pg_backup_stop(%' OR query = 'select 1')";
     private static final Pattern LISTED =
             Pattern.compile("\"Path\": \"([^\"]+)\", \"Size\": ([0-9]+), .*\"Checksum\": \"([0-9a-f]{8})\"");
 
@@ -92,7 +92,9 @@ final class ServerFilesBackupTest {
 
             Programs.Running first = slow(cluster, server);
             try (Connection session = server.connect()) {
-                Cluster.text(session, HELD.replace("count(*)", "count(pg_terminate_backend(pid))"));
+                assertThat(Cluster.text(session, HELD.replace("count(*)", "count(pg_terminate_backend(pid))")))
+                        .as("sessions that were ended")
+                        .isNotEqualTo("0");
             }
             assertThat(first.outcome(LIMIT).exit()).isEqualTo(7);
 
