@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a file is the complete segment that its name says. Each page must have the right magic number, address, timeline
- * and flags, and the first page the right system identifier and sizes. Zeros may follow only after a switch record. In a
+ * and flags, and the first page the right system identifier and sizes. Zeros, or the old pages of a recycled file, may follow only after a switch record. In a
  * partial segment, anything may follow after the last written page. Takes the bytes of one file in pieces of any size.
  *
  * <p>The pages of a server that is newer than this version of Tidemark are checked in the same way, and its records as far as
@@ -31,6 +31,9 @@ public final class SegmentCheck {
     }
 
     private static final int PARAMETER_CHANGE = 0x60;
+
+    /** Every old page has at least this many bytes that are not zero. Fewer are damage in a page of zeros. */
+    private static final int LEAST_LEFT_OVER_BYTES = 8;
 
     private final WalSegmentName name;
     private final Extent extent;
@@ -215,7 +218,7 @@ public final class SegmentCheck {
             return;
         }
         if (records.isSwitched()) {
-            unwritten = extent == Extent.PARTIAL;
+            unwritten = extent == Extent.PARTIAL || isLeftOver();
             if (!isZero() && !unwritten) {
                 throw refused("has bytes at offset " + offset + " behind a switch record");
             }
@@ -338,6 +341,18 @@ public final class SegmentCheck {
         if (isEnded() && extent == Extent.PARTIAL) {
             unwritten = true;
         }
+    }
+
+    /**
+     * Returns whether a page after a switch record has old content. The server writes zeros there, but does not finish that if it crashes
+     * meanwhile. Recovery never reads these pages, and the segment has to be archived as it is.
+     */
+    private boolean isLeftOver() {
+        int used = 0;
+        for (int at = isZero() ? WalPageHeader.PAGE_BYTES : 0; at < WalPageHeader.PAGE_BYTES; at++) {
+            used += page.get(at) == 0 ? 0 : 1;
+        }
+        return used >= LEAST_LEFT_OVER_BYTES;
     }
 
     private boolean isZero() {

@@ -69,6 +69,22 @@ final class SegmentCheckTest {
         }
     }
 
+    /** The server was killed while it wrote the zeros. Recovery has gone on with the next segment, so nobody will finish this one. */
+    @Test
+    void switchedSegment_thatEndsWithTheOldPagesOfARecycledFile_isAccepted() {
+        byte[] recycled = made(SEED).switchedAfter(100_000);
+        byte[] old = made(SEED + 1).switchedAfter(900_000);
+        System.arraycopy(old, MIB / 2, recycled, MIB / 2, MIB / 2);
+        assertThat(check(NAME, SYSTEM, recycled).badRecords()).isEmpty();
+
+        // With pg_tde, old pages decrypt to noise. After a power failure, they may begin within a page.
+        byte[] encrypted = made(SEED).switchedAfter(100_000);
+        byte[] noise = new byte[MIB / 2 + 512];
+        new Random(SEED).nextBytes(noise);
+        System.arraycopy(noise, 0, encrypted, MIB - noise.length, noise.length);
+        assertThat(check(NAME, SYSTEM, encrypted).badRecords()).isEmpty();
+    }
+
     @Test
     void segmentSwitchedEarly_hasZerosBehindTheSwitchRecordOnly() {
         byte[] switched = made(SEED).switchedAfter(100_000);
