@@ -2,13 +2,13 @@ package io.tidemark.pipeline.cli.restore;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import io.tidemark.pipeline.cli.command.CarriedConfiguration;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.CarriedConfiguration;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;

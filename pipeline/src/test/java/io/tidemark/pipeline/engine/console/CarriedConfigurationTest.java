@@ -1,11 +1,10 @@
-package io.tidemark.pipeline.cli.command;
+package io.tidemark.pipeline.engine.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,7 @@
-package io.tidemark.pipeline.cli.command;
+package io.tidemark.pipeline.engine.console;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
-import io.tidemark.pipeline.engine.console.GlobalOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

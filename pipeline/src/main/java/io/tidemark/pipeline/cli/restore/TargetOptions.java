@@ -1,0 +1,186 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.TimelineOption;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.restore.OldCluster;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.branch.BranchName;
+import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.restore.time.TimeReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say to which moment a cluster is recovered, and from which backup. */
+final class TargetOptions {
+    @Option(names = "--latest", description = "Recover to the end of the archived WAL; the default.")
+    boolean latest;
+
+    @Option(names = "--immediate", description = "Recover until the backup is consistent, no further.")
+    boolean immediate;
+
+    @Option(
+            names = "--time",
+            paramLabel = "T",
+            description =
+                    "Recover to a time: \"2026-11-22 15:00:00\", 23:26, \"10 minutes ago\", or as logs print it. Without a zone"
+                            + " (+01:00, Z, Europe/Paris) it is in this host's.")
+    @Nullable
+    String time;
+
+    @Option(names = "--lsn", paramLabel = "L", description = "Recover to a position in the WAL: 16/B374D848.")
+    @Nullable
+    String lsn;
+
+    @Option(names = "--xid", paramLabel = "X", description = "Recover to the end of a transaction.")
+    @Nullable
+    String xid;
+
+    @Option(names = "--name", paramLabel = "N", description = "Recover to a restore point (pg_create_restore_point).")
+    @Nullable
+    String name;
+
+    @Option(
+            names = "--before",
+            paramLabel = "SQL",
+            description =
+                    "Recover to the last moment before something was dropped or truncated: 'drop table shop.orders'.")
+    @Nullable
+    String before;
+
+    @Option(names = "--exclusive", description = "Stop just before the target (--time, --lsn, --xid).")
+    boolean exclusive;
+
+    @Option(
+            names = "--timeline",
+            paramLabel = "N",
+            description =
+                    "Recover along this timeline, by its number, latest or current (the backup's); otherwise along the one that"
+                            + " contains the target.")
+    @Nullable
+    String timeline;
+
+    @Option(
+            names = "--at-least",
+            paramLabel = "LSN|TIME",
+            description = "Refuse when the archived WAL does not reach so far.")
+    @Nullable
+    String atLeast;
+
+    @Option(
+            names = "--backup",
+            paramLabel = "LABEL",
+            description = "Begin with this backup; otherwise the newest one that ends before the target.")
+    @Nullable
+    String backup;
+
+    @Option(
+            names = "--system-identifier",
+            paramLabel = "N",
+            description = "Which system, where a repository has several (after a major upgrade).")
+    @Nullable
+    String system;
+
+    @Option(
+            names = "--branch",
+            paramLabel = "FILE.DIGEST",
+            description = "Which branch, where WAL was written more than once (a server was set back); may be repeated."
+                    + " The plan prints the names.")
+    List<String> branches = List.of();
+
+    /**
+     * Returns the request for a copy of all databases, which is promoted at the target.
+     *
+     * @param times reads points in time; a time without a zone is in the zone of this host
+     */
+    RestoreRequest request(Path directory, TimeReader times) {
+        if (before != null && exclusive) {
+            throw new UsageError("--exclusive has no meaning with --before, which stops just before in any case");
+        }
+        return new RestoreRequest(
+                directory,
+                target(times),
+                exclusive ? RestoreRequest.Inclusion.EXCLUSIVE : RestoreRequest.Inclusion.INCLUSIVE,
+                RestoreRequest.Action.PROMOTE,
+                RestoreRequest.Lineage.COPY,
+                follow() != RestoreRequest.Follow.TARGET || timeline == null
+                        ? null
+                        : OptionText.parsed(
+                                "--timeline", timeline, text -> TimelineOption.parse(text, ", latest or current")),
+                atLeast == null ? null : atLeast(atLeast, times),
+                backup == null ? null : OptionText.parsed("--backup", backup, BackupLabel::new),
+                system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
+                Map.of(),
+                branches.stream().map(BranchName::parse).toList(),
+                KeyChoice.ORIGINS,
+                RestoreRequest.Onto.NOTHING,
+                List.of(),
+                follow(),
+                OldCluster.NOTHING_SAID);
+    }
+
+    /** Returns null without {@code --before}. The caller searches the WAL for the statement, and makes the position before it the target. */
+    @Nullable
+    UndoneStatement before() {
+        return before == null ? null : UndoneStatement.parse(before);
+    }
+
+    private RestoreRequest.Follow follow() {
+        String word = timeline == null ? "" : timeline.toLowerCase(Locale.ROOT);
+        return switch (word) {
+            case "latest" -> RestoreRequest.Follow.LATEST;
+            case "current" -> RestoreRequest.Follow.CURRENT;
+            default -> RestoreRequest.Follow.TARGET;
+        };
+    }
+
+    private RecoveryTarget target(TimeReader times) {
+        List<RecoveryTarget> targets = new ArrayList<>();
+        if (latest) {
+            targets.add(new RecoveryTarget.Latest());
+        }
+        if (immediate) {
+            targets.add(new RecoveryTarget.Immediate());
+        }
+        if (time != null) {
+            targets.add(new RecoveryTarget.Time(times.read(time)));
+        }
+        if (lsn != null) {
+            targets.add(new RecoveryTarget.Position(OptionText.parsed("--lsn", lsn, Lsn::parse)));
+        }
+        if (xid != null) {
+            targets.add(RecoveryTarget.Transaction.parse(xid));
+        }
+        if (name != null) {
+            targets.add(new RecoveryTarget.Name(name));
+        }
+        if (before != null && !targets.isEmpty()) {
+            throw new UsageError("--before and --" + targets.get(0).kind() + " are two targets", "give one");
+        }
+        if (targets.size() > 1) {
+            throw new UsageError(
+                    "several targets: "
+                            + targets.stream()
+                                    .map(target -> "--" + target.kind())
+                                    .toList(),
+                    "give one");
+        }
+        return targets.isEmpty() ? new RecoveryTarget.Latest() : targets.get(0);
+    }
+
+    private static RecoveryTarget atLeast(String text, TimeReader times) {
+        return text.contains("/") && !text.contains(":")
+                ? new RecoveryTarget.Position(OptionText.parsed("--at-least", text, Lsn::parse))
+                : new RecoveryTarget.Time(times.read(text));
+    }
+}
