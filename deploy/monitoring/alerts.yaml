@@ -119,6 +119,18 @@ groups:
           action: >-
             `tidemark daemon status` says why.
 
+      - alert: TidemarkScheduledJobFailed
+        expr: tidemark_job_success == 0
+        for: 2h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The scheduled `tidemark {{ $labels.command }}` of {{ $labels.cluster }} fails"
+          description: >-
+            Its last run has found a fault, or could not be done. In the second case the service tries again at least once an hour.
+          action: >-
+            `tidemark daemon status` says why.
+
       - alert: TidemarkWalMissing
         expr: tidemark_wal_gaps > 0
         for: 15m

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.config;
 
 import java.time.Duration;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,15 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param full when it takes a full backup; null for never
  * @param randomDelay the longest random delay before a backup starts
  * @param maxAge the age from which {@code check} reports the newest backup as too old; null to derive the age from the schedule
+ * @param jobs when it runs other commands than backup, by their names: {@code cluster.<name>.<command>.schedule}
  */
 public record ScheduleRules(
         @Nullable CronExpression normal,
         @Nullable CronExpression full,
         Duration randomDelay,
         Preferred preferred,
-        @Nullable Duration maxAge) {
+        @Nullable Duration maxAge,
+        Map<String, CronExpression> jobs) {
     /** The default: the service takes no backups. People and cron start them. */
-    public static final ScheduleRules NONE = new ScheduleRules(null, null, Duration.ZERO, Preferred.ANY, null);
+    public static final ScheduleRules NONE =
+            new ScheduleRules(null, null, Duration.ZERO, Preferred.ANY, null, Map.of());
+
+    public ScheduleRules {
+        jobs = Map.copyOf(jobs);
+    }
 
     /** Where several servers of one cluster run the service: the server whose service starts a backup first. */
     public enum Preferred {
@@ -26,6 +34,7 @@ public record ScheduleRules(
         STANDBY
     }
 
+    /** Returns whether backups are scheduled. */
     public boolean isSet() {
         return normal != null || full != null;
     }

@@ -10,21 +10,21 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code scheduled-backup}: the process in which the service takes one backup. Hidden, because only the service starts it. */
+/** {@code scheduled-backup}: the process in which the service takes one backup, or as {@code scheduled-job} runs another job. Hidden, because only the service starts it. */
 @Command(
-        name = ScheduledBackupCommand.NAME,
+        name = "scheduled-backup",
+        aliases = "scheduled-job",
         hidden = true,
         description = "Takes one scheduled backup for the service, which starts this command itself.")
 public final class ScheduledBackupCommand implements Verb {
-    static final String NAME = "scheduled-backup";
 
-    /** Returns the command line with which a service starts this command. The child inherits variables and directory. */
+    /** Returns the launcher and the options with which a service starts this command. The child inherits variables and directory. */
     static List<String> words(CommandContext service) {
         GlobalOptions options = service.options();
         List<String> words =
-                new ArrayList<>(List.of(service.installation().launcher().toString(), NAME));
+                new ArrayList<>(List.of(service.installation().launcher().toString()));
         if (options.config() != null) {
-            // The child does not read the file. The option shows in the list of processes whose backup this is.
+            // The child does not read the file. The option shows in the list of processes whose job this is.
             words.addAll(List.of("--config", options.config()));
         }
         options.set().forEach(assignment -> words.addAll(List.of("--set", assignment)));

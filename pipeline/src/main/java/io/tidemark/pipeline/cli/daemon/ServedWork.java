@@ -10,7 +10,7 @@ import io.tidemark.pipeline.daemon.metrics.MetricsPort;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
-import io.tidemark.pipeline.daemon.schedule.ScheduledBackups;
+import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -33,7 +33,7 @@ final class ServedWork implements DaemonWork {
     /** Null for a daemon in the background, which opens no port. */
     private final @Nullable MetricsPort port;
     /** Null for a daemon in the background, which ends when nobody needs it. */
-    private final @Nullable ScheduledBackups schedules;
+    private final @Nullable ScheduledJobs schedules;
 
     private volatile @Nullable Served served;
 
@@ -49,7 +49,7 @@ final class ServedWork implements DaemonWork {
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
         this.port = kind == Kind.SERVICE ? new MetricsPort(metrics, events, engine.files()) : null;
-        this.schedules = kind == Kind.SERVICE ? new ScheduledBackups(engine, backup, metrics.counting(notes)) : null;
+        this.schedules = kind == Kind.SERVICE ? new ScheduledJobs(engine, backup, metrics.counting(notes)) : null;
         if (schedules != null) {
             metrics.tell(schedules);
         }

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.config.ScheduleRules.Preferred;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Declares the settings that say when the service takes backups, {@code cluster.<name>.backup}. {@link Settings} includes them.
@@ -57,7 +58,12 @@ public final class ScheduleSettings {
                     + " backup should have begun; without a schedule it warns after 36 hours.",
             "8d");
 
-    static final List<Setting<?>> ALL = List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE);
+    /** The schedules of other jobs than backups. Each is named {@code cluster.*.<command>.schedule}. */
+    public static final List<Setting<CronExpression>> JOBS = List.of();
+
+    static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(
+                    Stream.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS.stream())
+            .toList();
 
     private ScheduleSettings() {}
 }

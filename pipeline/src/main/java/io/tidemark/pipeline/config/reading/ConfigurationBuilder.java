@@ -6,6 +6,7 @@ import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.CompressionSettings;
 import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.CronExpression;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyCacheSettings;
@@ -23,9 +24,11 @@ import io.tidemark.pipeline.config.declaration.DaemonSettings;
 import io.tidemark.pipeline.config.declaration.LimitSettings;
 import io.tidemark.pipeline.config.declaration.RetentionSettings;
 import io.tidemark.pipeline.config.declaration.ScheduleSettings;
+import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -109,7 +112,8 @@ final class ConfigurationBuilder {
                         values.orNull(ScheduleSettings.FULL, name),
                         values.required(ScheduleSettings.RANDOM_DELAY, name),
                         values.required(ScheduleSettings.PREFERRED, name),
-                        values.orNull(ScheduleSettings.MAX_AGE, name)),
+                        values.orNull(ScheduleSettings.MAX_AGE, name),
+                        jobs(name)),
                 new RetentionRules(
                         values.orNull(RetentionSettings.LAST, name),
                         values.orNull(RetentionSettings.DAILY, name),
@@ -119,6 +123,16 @@ final class ConfigurationBuilder {
                         values.orNull(RetentionSettings.WITHIN, name),
                         values.orNull(RetentionSettings.WINDOW, name),
                         values.required(RetentionSettings.GRACE, name)));
+    }
+
+    private Map<String, CronExpression> jobs(String cluster) {
+        Map<String, CronExpression> jobs = new TreeMap<>();
+        for (Setting<CronExpression> schedule : ScheduleSettings.JOBS) {
+            values.value(schedule, cluster)
+                    .ifPresent(
+                            times -> jobs.put(Setting.split(schedule.pattern()).get(2), times));
+        }
+        return jobs;
     }
 
     private SortedMap<String, String> tdeProviders(String cluster) {

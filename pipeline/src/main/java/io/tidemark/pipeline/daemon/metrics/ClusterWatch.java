@@ -127,7 +127,7 @@ final class ClusterWatch {
     }
 
     /** @param schedule null if this process takes no backups of the cluster */
-    Standing.Cluster standing(Standing.@Nullable Schedule schedule) {
+    Standing.Cluster standing(Standing.@Nullable Schedule schedule, List<Standing.Job> jobs) {
         Survey.Answer<WalDirectory> found = directory == null
                 ? new Survey.Answer<>(null, null, "no data directory is configured")
                 : directory.last();
@@ -141,6 +141,7 @@ final class ClusterWatch {
                 counts.failures(),
                 counts.fetched(),
                 schedule,
+                jobs,
                 cluster.allowedBackupAge().apply(clock.instant()),
                 repositories.stream()
                         .map(watched -> standing(watched, found.answer(), spans))

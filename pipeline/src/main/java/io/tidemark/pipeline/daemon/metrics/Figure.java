@@ -61,6 +61,24 @@ enum Figure {
             "1 where the last scheduled backup was good, or there was none yet, else 0",
             "cluster"),
 
+    JOB_NEXT(
+            "tidemark_job_next_timestamp_seconds",
+            "when the next scheduled run of another command than backup begins",
+            "cluster",
+            "command"),
+    JOB_EXPECTED(
+            "tidemark_job_expected_since_timestamp_seconds",
+            "a job's scheduled time before the last one: a run should have ended since then",
+            "cluster",
+            "command"),
+    JOB_RUNNING("tidemark_job_running", "1 while the job runs, else 0", "cluster", "command"),
+    JOB_RUNS("tidemark_job_runs_total", "runs of the job that came to a result, good or bad", "cluster", "command"),
+    JOB_FAILURES("tidemark_job_failures_total", "how often the job failed without a result", "cluster", "command"),
+    JOB_GOOD(
+            "tidemark_job_success",
+            "1 where the last run of the job was good, or there was none yet, else 0",
+            "cluster",
+            "command"),
     BACKUPS("tidemark_backups", "backups from which a restore to the newest moment can begin", "cluster", "repository"),
     LAST_BACKUP("tidemark_backup_last_timestamp_seconds", "when the newest of these ended", "cluster", "repository"),
     BACKUP_MAX_AGE(

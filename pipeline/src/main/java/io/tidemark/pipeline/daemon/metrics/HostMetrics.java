@@ -47,6 +47,11 @@ public final class HostMetrics implements StatusReport {
     public interface Schedules {
         /** Returns null if the cluster has no schedule. */
         Standing.@Nullable Schedule of(String cluster);
+
+        /** Returns the other scheduled jobs of a cluster. */
+        default List<Standing.Job> jobs(String cluster) {
+            return List.of();
+        }
     }
 
     /** What is watched. */
@@ -167,7 +172,7 @@ public final class HostMetrics implements StatusReport {
                 started,
                 bytes == null ? -1 : bytes,
                 watches.stream()
-                        .map(watch -> watch.standing(schedules.of(watch.name())))
+                        .map(watch -> watch.standing(schedules.of(watch.name()), schedules.jobs(watch.name())))
                         .toList(),
                 known == null ? List.of() : known);
     }

@@ -41,6 +41,7 @@ record Sample(Figure figure, List<String> labels, double value) {
                             Figure.FAILURES, cluster.failures().getOrDefault(kind, 0L), cluster.name(), kind));
             samples.add(Figure.FETCHED, cluster.fetched(), cluster.name());
             ofSchedule(samples, cluster.name(), cluster.schedule());
+            cluster.jobs().forEach(job -> ofJob(samples, cluster.name(), job));
             samples.add(Figure.BACKUP_MAX_AGE, cluster.allowedBackupAge().toSeconds(), cluster.name());
             cluster.repositories().forEach(repository -> ofRepository(samples, cluster.name(), repository));
         }
@@ -81,6 +82,16 @@ record Sample(Figure figure, List<String> labels, double value) {
         samples.add(Figure.SCHEDULE_TAKEN, schedule.taken(), cluster);
         samples.add(Figure.SCHEDULE_FAILURES, schedule.failures(), cluster);
         samples.add(Figure.SCHEDULE_GOOD, schedule.lastFailure() == null ? 1 : 0, cluster);
+    }
+
+    private static void ofJob(Samples samples, String cluster, Standing.Job job) {
+        Standing.Schedule schedule = job.schedule();
+        samples.add(Figure.JOB_NEXT, schedule.next(), cluster, job.command());
+        samples.add(Figure.JOB_EXPECTED, job.expectedSince(), cluster, job.command());
+        samples.add(Figure.JOB_RUNNING, schedule.since() == null ? 0 : 1, cluster, job.command());
+        samples.add(Figure.JOB_RUNS, schedule.taken(), cluster, job.command());
+        samples.add(Figure.JOB_FAILURES, schedule.failures(), cluster, job.command());
+        samples.add(Figure.JOB_GOOD, schedule.lastFailure() == null ? 1 : 0, cluster, job.command());
     }
 
     private static void ofRepository(Samples samples, String cluster, Standing.Repository repository) {

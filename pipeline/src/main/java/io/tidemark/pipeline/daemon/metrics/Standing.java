@@ -43,10 +43,12 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             Map<String, Long> failures,
             long fetched,
             @Nullable Schedule schedule,
+            List<Job> jobs,
             Duration allowedBackupAge,
             List<Repository> repositories) {
         public Cluster {
             failures = Map.copyOf(failures);
+            jobs = List.copyOf(jobs);
             repositories = List.copyOf(repositories);
         }
     }
@@ -127,6 +129,15 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             long taken,
             long failures,
             @Nullable Fault lastFailure) {}
+
+    /**
+     * A scheduled job that is not a backup.
+     *
+     * @param command the command that does the same by hand
+     * @param noun what messages call one run
+     * @param expectedSince the scheduled time before the last one
+     */
+    public record Job(String command, String noun, Schedule schedule, Instant expectedSince) {}
 
     /** @param kind such as {@code store}; docs/monitoring.md lists the words */
     public record Fault(Instant at, String kind, String message) {

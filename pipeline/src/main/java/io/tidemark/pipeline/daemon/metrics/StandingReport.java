@@ -28,15 +28,19 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             Map<String, Long> failures,
             long fetchedFiles,
             @Nullable OfSchedule schedule,
+            Map<String, OfSchedule> jobs,
             long backupMaxAgeSeconds,
             List<OfRepository> repositories) {
         static OfCluster of(Instant now, Standing.Cluster one) {
+            Map<String, OfSchedule> jobs = new TreeMap<>();
+            one.jobs().forEach(job -> jobs.put(job.command(), OfSchedule.of(job.schedule())));
             return new OfCluster(
                     one.name(),
                     OfWal.of(now, one.wal()),
                     new TreeMap<>(one.failures()),
                     one.fetched(),
                     part(one.schedule(), OfSchedule::of),
+                    jobs,
                     one.allowedBackupAge().toSeconds(),
                     one.repositories().stream().map(OfRepository::of).toList());
         }

@@ -91,8 +91,9 @@ final class StandingText {
             add("fetched", cluster.fetched() + " files");
         }
         if (cluster.schedule() != null) {
-            add(cluster.schedule());
+            add("backup", cluster.schedule());
         }
+        cluster.jobs().forEach(job -> add(job.noun(), job.schedule()));
         cluster.repositories().forEach(repository -> add(repository, cluster.allowedBackupAge()));
     }
 
@@ -117,16 +118,18 @@ final class StandingText {
                 + lasts + pace(", WAL grows by ", wal.bytesPerSecond());
     }
 
-    private void add(Standing.Schedule schedule) {
+    private void add(String noun, Standing.Schedule schedule) {
         Instant since = schedule.since();
         Instant last = schedule.lastTaken();
         add(
                 "schedule",
-                (since == null ? "next backup at " + at(schedule.next()) : "a backup is running for " + ago(since))
+                (since == null
+                                ? "next " + noun + " at " + at(schedule.next())
+                                : "a " + noun + " is running for " + ago(since))
                         + (last == null ? "" : "; the last one ended " + ago(last) + " ago"));
         Standing.Fault failure = schedule.lastFailure();
         if (failure != null) {
-            add("problem", "the scheduled backup of " + ago(failure.at()) + " ago: " + failure.message());
+            add("problem", "the scheduled " + noun + " of " + ago(failure.at()) + " ago: " + failure.message());
         }
     }
 

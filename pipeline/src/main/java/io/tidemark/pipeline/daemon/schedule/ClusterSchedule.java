@@ -19,7 +19,7 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * The schedule of one cluster. It takes one backup at a time, and tries again after a failure. May be called from any thread.
+ * The schedule of one job of one cluster. It starts one run at a time, and tries again after a failure. May be called from any thread.
  */
 final class ClusterSchedule {
     /** The pause after the first failure. It doubles with each further one. */
@@ -28,6 +28,7 @@ final class ClusterSchedule {
     private static final int LONGEST_PAUSE_MINUTES = 60;
     private static final Duration LOOK_AGAIN = Duration.ofMinutes(2);
 
+    private final JobKind job;
     private final Clock clock;
     private final EventLog events;
     private Timetable timetable;
@@ -38,7 +39,7 @@ final class ClusterSchedule {
     private @Nullable Disposable running;
     private @Nullable Instant since;
     private Instant notBefore = Instant.MIN;
-    /** All backups that were due until this time have been taken. */
+    /** All runs that were due until this time are done. */
     private Instant kept = Instant.MIN;
 
     private int failuresInARow;
@@ -47,8 +48,15 @@ final class ClusterSchedule {
     private @Nullable Instant lastTaken;
     private Standing.@Nullable Fault lastFailure;
 
-    /** @param delaying returns how much later than scheduled a backup starts; may block */
-    ClusterSchedule(Timetable timetable, Supplier<Duration> delaying, SlotWork work, Clock clock, EventLog events) {
+    /** @param delaying returns how much later than scheduled a run starts; may block */
+    ClusterSchedule(
+            JobKind job,
+            Timetable timetable,
+            Supplier<Duration> delaying,
+            SlotWork work,
+            Clock clock,
+            EventLog events) {
+        this.job = job;
         this.timetable = timetable;
         this.delaying = delaying;
         this.work = work;
@@ -56,7 +64,7 @@ final class ClusterSchedule {
         this.events = events;
     }
 
-    /** Changes to another configuration. A running backup finishes with the old one. */
+    /** Changes to another configuration. A running job finishes with the old one. */
     synchronized void follow(Timetable next, Supplier<Duration> nextDelaying, SlotWork nextWork) {
         timetable = next;
         delaying = nextDelaying;
@@ -65,7 +73,7 @@ final class ClusterSchedule {
         kept = Instant.MIN;
     }
 
-    /** Starts the backup that is due, if there is one. Blocks only to look at one file. */
+    /** Starts the run that is due, if there is one. Blocks only to look at one file. */
     void look() {
         Supplier<Duration> asked;
         synchronized (this) {
@@ -97,8 +105,12 @@ final class ClusterSchedule {
             since = time;
             taking = work;
         }
-        // outside of the lock, because the backup may end within this call
+        // outside of the lock, because the job may end within this call
         run.update(taking.run(due).doFinally(signal -> ended()).subscribe(outcome -> told(due, outcome), this::failed));
+    }
+
+    synchronized boolean isRunning() {
+        return running != null;
     }
 
     private synchronized void ended() {
@@ -110,30 +122,35 @@ final class ClusterSchedule {
         if (outcome instanceof Elsewhere elsewhere) {
             lookLater();
             events.report(Event.of(ScheduleEvent.ELSEWHERE).with("node", elsewhere.where()));
-        } else if (outcome instanceof Taken backup) {
-            count(backup);
+        } else if (outcome instanceof Taken done) {
+            count(done);
             keep(due);
-            Throwable fault = backup.fault();
-            events.report(
-                    fault == null
-                            ? Event.of(ScheduleEvent.TAKEN).with("label", backup.label())
-                            : Event.of(ScheduleEvent.FAULTY)
-                                    .with("label", backup.label())
-                                    .because(fault));
+            events.report(event(done));
         } else if (outcome instanceof Kept) {
             keep(due);
         }
+    }
+
+    private Event event(Taken done) {
+        Throwable fault = done.fault();
+        Event event = job.isBackup()
+                ? Event.of(fault == null ? ScheduleEvent.TAKEN : ScheduleEvent.FAULTY)
+                        .with("label", done.label())
+                : Event.of(fault == null ? ScheduleEvent.JOB_DONE : ScheduleEvent.JOB_FAULTY)
+                        .with("job", job.command())
+                        .with("result", done.label());
+        return fault == null ? event : event.because(fault);
     }
 
     private synchronized void lookLater() {
         notBefore = clock.instant().plus(LOOK_AGAIN);
     }
 
-    private synchronized void count(Taken backup) {
+    private synchronized void count(Taken done) {
         taken++;
         lastTaken = clock.instant();
         failuresInARow = 0;
-        lastFailure = backup.fault() == null ? null : Standing.Fault.of(clock.instant(), backup.fault());
+        lastFailure = done.fault() == null ? null : Standing.Fault.of(clock.instant(), done.fault());
     }
 
     private synchronized void keep(List<Slot> due) {
@@ -141,7 +158,7 @@ final class ClusterSchedule {
     }
 
     private void failed(Throwable why) {
-        if (why instanceof Busy) {
+        if (why instanceof Busy && job.isBackup()) {
             lookLater();
             events.report(Event.of(ScheduleEvent.ELSEWHERE).because(why));
             return;
@@ -154,12 +171,13 @@ final class ClusterSchedule {
             notBefore = clock.instant().plus(Duration.ofMinutes(pause));
             lastFailure = Standing.Fault.of(clock.instant(), why);
         }
-        events.report(Event.of(ScheduleEvent.FAILED)
-                .with("again", "in " + pause + " min")
-                .because(why));
+        Event event = job.isBackup()
+                ? Event.of(ScheduleEvent.FAILED)
+                : Event.of(ScheduleEvent.JOB_FAILED).with("job", job.command());
+        events.report(event.with("again", "in " + pause + " min").because(why));
     }
 
-    /** Cancels a running backup. */
+    /** Cancels a running job. */
     void stop() {
         Disposable now;
         synchronized (this) {
@@ -177,5 +195,13 @@ final class ClusterSchedule {
                 .map(slot -> slot.due().plus(delay))
                 .orElse(null);
         return new Standing.Schedule(next, since, lastTaken, taken, failures, lastFailure);
+    }
+
+    synchronized Standing.Job asJob() {
+        return new Standing.Job(
+                job.command(),
+                job.noun(),
+                standing(),
+                timetable.beforeLast(clock.instant().minus(delay)));
     }
 }

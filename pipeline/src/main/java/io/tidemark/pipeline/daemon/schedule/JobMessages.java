@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the service and the process of a scheduled backup tell each other, each message as one line of JSON. The service sends
+ * What the service and the process of a scheduled job tell each other, each message as one line of JSON. The service sends
  * one request. The process answers with events, and then with an outcome or a failure.
  */
 final class JobMessages {
@@ -35,7 +35,7 @@ final class JobMessages {
     private JobMessages() {}
 
     /** @param file the configuration file as the service has read it; by now it may be different, or unusable */
-    record Request(EffectiveConfiguration.Text file, List<Slot> due) {}
+    record Request(JobKind job, EffectiveConfiguration.Text file, List<Slot> due) {}
 
     /** A message of the process. */
     sealed interface Answer {}
@@ -49,6 +49,7 @@ final class JobMessages {
     static String line(Request request) {
         JsonObject json = new JsonObject();
         json.addProperty("version", VERSION);
+        json.addProperty("job", request.job().command());
         json.addProperty("file", request.file().name());
         json.addProperty("content", request.file().content());
         JsonArray due = new JsonArray();
@@ -69,7 +70,12 @@ final class JobMessages {
         for (JsonElement slot : json.getAsJsonArray("due")) {
             due.add(new Slot(Instant.parse(part(slot, 0)), BackupKind.valueOf(part(slot, 1))));
         }
-        return new Request(new EffectiveConfiguration.Text(text(json, "file"), text(json, "content")), due);
+        // An older service names no job.
+        String job = json.has("job") ? text(json, "job") : JobKind.BACKUP.command();
+        return new Request(
+                JobKind.of(job).orElseThrow(() -> new UsageError("this version has no scheduled job " + job)),
+                new EffectiveConfiguration.Text(text(json, "file"), text(json, "content")),
+                due);
     }
 
     static String line(Event event) {

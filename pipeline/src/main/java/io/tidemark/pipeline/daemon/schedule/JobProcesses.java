@@ -23,10 +23,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs each scheduled backup as a child process, and watches it. So a backup has its own memory, leaves nothing behind in
+ * Runs each scheduled job as a child process, and watches it. So a job has its own memory, leaves nothing behind in
  * the service, and cannot take archiving with it when it dies. {@link ScheduledJob} is the other side.
  *
- * <p>The child's standard input stays open as long as the service wants the backup. The kernel closes it if the service is
+ * <p>The child's standard input stays open as long as the service wants the job. The kernel closes it if the service is
  * killed, so the child never outlives the service.
  */
 final class JobProcesses {
@@ -43,7 +43,7 @@ final class JobProcesses {
     private final Set<Process> running = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param command starts a {@link ScheduledJob}; the option for the cluster is added
+     * @param command the launcher and its options; the command of the {@link ScheduledJob} and its cluster are added
      * @param threads each child occupies one as long as it runs
      */
     JobProcesses(List<String> command, Scheduler threads) {
@@ -54,7 +54,7 @@ final class JobProcesses {
     /** Returns what {@link SlotWork#run} does, after the child has ended. */
     Mono<Outcome> run(String cluster, Request request, EventLog events) {
         return Mono.using(
-                        () -> start(cluster),
+                        () -> start(request.job(), cluster),
                         child -> Mono.fromSupplier(() -> follow(child, request, events)),
                         this::stop)
                 .subscribeOn(threads)
@@ -69,9 +69,9 @@ final class JobProcesses {
                 .then();
     }
 
-    private Process start(String cluster) {
+    private Process start(JobKind job, String cluster) {
         List<String> words = new ArrayList<>(command);
-        words.addAll(List.of("--cluster", cluster));
+        words.addAll(List.of(job.process(), "--cluster", cluster));
         ProcessBuilder builder = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().keySet().removeAll(Systemd.VARIABLES);
         try {
@@ -80,13 +80,14 @@ final class JobProcesses {
             var unused = child.onExit().thenAccept(running::remove);
             return child;
         } catch (IOException e) {
-            throw new UsageError("the process for the backup cannot be started: " + SystemWords.of(e), e);
+            throw new UsageError("the process for the " + job.noun() + " cannot be started: " + SystemWords.of(e), e);
         }
     }
 
     /** Blocks until the child has ended. A failure is returned and not thrown, since nobody may be listening any more. */
     private static Mono<Outcome> follow(Process child, Request request, EventLog events) {
         send(child, request);
+        String noun = request.job().noun();
         Mono<Outcome> result = null;
         String words = "";
         try (BufferedReader lines = child.inputReader(StandardCharsets.UTF_8)) {
@@ -103,12 +104,13 @@ final class JobProcesses {
                 }
             }
             int code = child.waitFor();
-            return result == null ? Mono.error(died(child, code, words)) : result;
+            return result == null ? Mono.error(died(noun, child, code, words)) : result;
         } catch (IOException e) {
-            return Mono.error(new DeadlinePassed("the backup's process cannot be heard: " + SystemWords.of(e), e));
+            return Mono.error(
+                    new DeadlinePassed("the " + noun + "'s process cannot be heard: " + SystemWords.of(e), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Mono.error(new DeadlinePassed("the backup was cancelled", e));
+            return Mono.error(new DeadlinePassed("the " + noun + " was cancelled", e));
         }
     }
 
@@ -122,8 +124,8 @@ final class JobProcesses {
         }
     }
 
-    private static DeadlinePassed died(Process child, int code, String words) {
-        return new DeadlinePassed("the backup's process " + child.pid()
+    private static DeadlinePassed died(String noun, Process child, int code, String words) {
+        return new DeadlinePassed("the " + noun + "'s process " + child.pid()
                 + (code > SIGNALLED ? " was killed by signal " + (code - SIGNALLED) : " ended with exit code " + code)
                 + " before it had a result"
                 + (words.isEmpty() ? "; the service's log, or the kernel's, may say why" : ": " + words));

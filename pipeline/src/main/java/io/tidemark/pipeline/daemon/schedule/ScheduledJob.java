@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The child process of a scheduled backup. {@link JobProcesses} starts it, and says how the two work together. */
+/** The child process of a scheduled job. {@link JobProcesses} starts it, and says how the two work together. */
 public final class ScheduledJob {
     /** How long the process may clean up if the service is gone, and so cannot kill it. */
     private static final Duration TO_END = Duration.ofSeconds(10);
@@ -39,7 +39,7 @@ public final class ScheduledJob {
     }
 
     /**
-     * Takes the backup that is missing, and tells the service the result. Fails only if there is no request.
+     * Does the work that is missing, and tells the service the result. Fails only if there is no request.
      *
      * @param reading makes the configuration from the service's file
      */
@@ -51,22 +51,22 @@ public final class ScheduledJob {
             throw new UncheckedIOException(e);
         }
         try {
-            answers.println(JobMessages.line(backup(cluster, reading.apply(request.file()), request)));
+            answers.println(JobMessages.line(work(cluster, reading.apply(request.file()), request)));
         } catch (RuntimeException failure) {
             answers.println(JobMessages.line(failure));
         }
     }
 
-    private SlotWork.Outcome backup(@Nullable String cluster, EffectiveConfiguration configuration, Request request) {
+    private SlotWork.Outcome work(@Nullable String cluster, EffectiveConfiguration configuration, Request request) {
         Thread watch = new Thread(this::endWithTheService, "service");
         watch.setDaemon(true);
         watch.start();
         EventLog events = event -> answers.println(JobMessages.line(event));
         CommandContext job = context.with(configuration, Occasion.COMMAND, events);
-        return new SlotBackup(job, job.configuration().cluster(cluster)).run(request.due());
+        return request.job().work().run(job, job.configuration().cluster(cluster), request.due());
     }
 
-    /** Ends the process as SIGTERM does: the backup is cancelled, and the repositories hear that it does not run any more. */
+    /** Ends the process as SIGTERM does: the job is cancelled and cleans up. The repositories hear that a backup does not run any more. */
     private void endWithTheService() {
         try {
             orders.transferTo(Writer.nullWriter());

@@ -5,19 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Checks whether the backups that were due exist, and takes a missing one. */
+/** Checks whether the work that was due has been done, and does what is missing. */
 interface SlotWork {
     /**
-     * @param due the times at which backups were due, full backups first; one backup may satisfy all of them
-     * @return the result for the first one that is missing. Fails as {@code tidemark backup} does. Cancelling it cancels the
-     *     backup
+     * @param due the times at which the job was due, full backups first; one run may satisfy all of them
+     * @return the result for the first one that is missing. Fails as the command does by hand. Cancelling it cancels the work
      */
     Mono<Outcome> run(List<Slot> due);
 
     /** The result. */
     sealed interface Outcome {}
 
-    /** No backup was missing. */
+    /** Nothing was missing. */
     record Kept() implements Outcome {}
 
     /**
@@ -28,9 +27,10 @@ interface SlotWork {
     record Elsewhere(String where) implements Outcome {}
 
     /**
-     * A backup was taken.
+     * The work was done, and is not repeated before the next time.
      *
-     * @param fault what is wrong with it although it is stored; null if it is good
+     * @param label that of a backup; for other jobs the result in a few words
+     * @param fault what is wrong with the backup, or what the job has found; null if all is good
      */
     record Taken(String label, @Nullable Throwable fault) implements Outcome {}
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes when backups of a cluster are due. A time that does not exist, because clocks are set forward in that night, means
+ * Computes when one job of a cluster is due. A time that does not exist, because clocks are set forward in that night, means
  * the time one hour later. If a time exists twice, the first one is meant.
  */
 final class Timetable {
@@ -21,9 +21,14 @@ final class Timetable {
     private static final int HOURS_OF_A_CHANGE = 3;
 
     private final ZoneId zone;
-    private final ScheduleRules rules;
+    private final @Nullable CronExpression normal;
+    private final @Nullable CronExpression full;
 
-    /** One time at which a backup is due. */
+    /**
+     * One time at which a job is due.
+     *
+     * @param kind has a meaning only for backups
+     */
     record Slot(Instant due, BackupKind kind) {
         /** Returns the name by which the backup's intent refers to this slot. */
         String name() {
@@ -32,7 +37,14 @@ final class Timetable {
     }
 
     Timetable(ScheduleRules rules, ZoneId zone) {
-        this.rules = rules;
+        this.normal = rules.normal();
+        this.full = rules.full();
+        this.zone = zone;
+    }
+
+    Timetable(CronExpression times, ZoneId zone) {
+        this.normal = times;
+        this.full = null;
         this.zone = zone;
     }
 
@@ -41,14 +53,23 @@ final class Timetable {
      * that were missed.
      */
     List<Slot> last(Instant now) {
-        return Stream.of(last(rules.full(), BackupKind.FULL, now), last(rules.normal(), BackupKind.INCREMENTAL, now))
+        return Stream.of(last(full, BackupKind.FULL, now), last(normal, BackupKind.INCREMENTAL, now))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
+    /** Returns the time before the last one that has passed. A job that has not ended since then has missed a whole turn. */
+    Instant beforeLast(Instant now) {
+        return newest(newest(now).minusSeconds(1));
+    }
+
+    private Instant newest(Instant now) {
+        return last(now).stream().map(Slot::due).max(Instant::compareTo).orElse(now);
+    }
+
     /** Returns the next time. If both schedules have the same time, it is that of the full backup. */
     Optional<Slot> next(Instant now) {
-        return Stream.of(next(rules.full(), BackupKind.FULL, now), next(rules.normal(), BackupKind.INCREMENTAL, now))
+        return Stream.of(next(full, BackupKind.FULL, now), next(normal, BackupKind.INCREMENTAL, now))
                 .flatMap(Optional::stream)
                 .min(Comparator.comparing(Slot::due));
     }

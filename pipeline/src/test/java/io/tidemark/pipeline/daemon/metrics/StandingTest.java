@@ -19,6 +19,7 @@ final class StandingTest {
               fetched     12 files
               schedule    next backup at 2026-12-24T04:00:00Z; the last one ended 23 h ago
               problem     the scheduled backup of 10 min ago: the bucket does not answer
+              schedule    next rehearsal at 2026-12-24T05:00:00Z; the last one ended 22 h ago
               repository "local" (required)
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
                 errors    1 store; last 10 min ago: put in /backup: disk full

@@ -45,6 +45,11 @@ final class Standings {
                 Map.of("store", 2L),
                 12,
                 SCHEDULE,
+                List.of(new Standing.Job(
+                        "rehearse",
+                        "rehearsal",
+                        new Standing.Schedule(NOW.plusSeconds(7200), null, NOW.minusSeconds(79_200), 2, 0, null),
+                        NOW.minusSeconds(165_600))),
                 Duration.ofHours(36),
                 repositories);
         return new Standing(

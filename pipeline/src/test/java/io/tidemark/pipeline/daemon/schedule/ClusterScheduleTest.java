@@ -2,6 +2,10 @@ package io.tidemark.pipeline.daemon.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RetentionRules;
+import io.tidemark.pipeline.config.ScheduleRules;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
@@ -15,6 +19,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -58,6 +63,7 @@ final class ClusterScheduleTest {
 
     private ClusterSchedule schedule(Duration delay) {
         return new ClusterSchedule(
+                JobKind.BACKUP,
                 new Timetable(TimetableTest.rules("schedule=30 2 * * *"), ZoneOffset.UTC),
                 () -> delay,
                 this::run,
@@ -182,12 +188,78 @@ final class ClusterScheduleTest {
         Duration most = Duration.ofMinutes(30);
         List<Duration> fleet = new ArrayList<>();
         for (int host = 0; host < 50; host++) {
-            fleet.add(ScheduledBackups.drawn(most, "prod/db" + host));
+            fleet.add(ScheduledJobs.drawn(most, "prod/db" + host));
         }
 
         assertThat(fleet).allMatch(delay -> !delay.isNegative() && delay.compareTo(most) <= 0);
         assertThat(fleet.stream().distinct().count()).isGreaterThan(40);
-        assertThat(ScheduledBackups.drawn(most, "prod/db7")).isEqualTo(fleet.get(7));
-        assertThat(ScheduledBackups.drawn(Duration.ZERO, "prod/db7")).isZero();
+        assertThat(ScheduledJobs.drawn(most, "prod/db7")).isEqualTo(fleet.get(7));
+        assertThat(ScheduledJobs.drawn(Duration.ZERO, "prod/db7")).isZero();
+    }
+
+    private ClusterJobs backupAndDrill(Mono<Outcome> ofDrill) {
+        ScheduleRules nightly = TimetableTest.rules("schedule=30 2 * * *");
+        ScheduleRules rules = new ScheduleRules(
+                nightly.normal(),
+                null,
+                Duration.ZERO,
+                ScheduleRules.Preferred.ANY,
+                null,
+                Map.of("drill", nightly.normal()));
+        JobKind drill = new JobKind("drill", "drill", (context, cluster, due) -> new Kept());
+        ClusterJobs jobs = new ClusterJobs(
+                List.of(JobKind.BACKUP, drill),
+                clock,
+                event -> events.add(event.kind().code()));
+        jobs.follow(
+                new ClusterSettings(
+                        "prod",
+                        null,
+                        null,
+                        null,
+                        null,
+                        TdeSettings.STANDARD,
+                        ZoneOffset.UTC,
+                        rules,
+                        RetentionRules.NONE),
+                () -> Duration.ZERO,
+                kind -> due -> {
+                    begun.add(kind.command());
+                    return kind.isBackup() ? answer : ofDrill;
+                });
+        return jobs;
+    }
+
+    @Test
+    void otherJob_waitsForABackup_butABackupNeverWaitsForIt() {
+        Sinks.One<Outcome> backup = Sinks.one();
+        answer = backup.asMono();
+        ClusterJobs jobs = backupAndDrill(Mono.never());
+        jobs.look();
+        jobs.look();
+        assertThat(begun).containsExactly("backup");
+
+        backup.emitValue(new Kept(), Sinks.EmitFailureHandler.FAIL_FAST);
+        jobs.look();
+        clock.now = clock.now.plus(Duration.ofDays(1));
+        jobs.look();
+        assertThat(begun).containsExactly("backup", "drill", "backup");
+        assertThat(jobs.others()).singleElement().satisfies(job -> {
+            assertThat(job.schedule().since()).isEqualTo("2026-12-24T12:00:00Z");
+            assertThat(job.expectedSince()).isEqualTo("2026-12-24T02:30:00Z");
+        });
+    }
+
+    @Test
+    void otherJob_thatFindsAFault_isNotRepeatedBeforeItsNextTime_andLeavesBackupsGood() {
+        ClusterJobs jobs = backupAndDrill(Mono.just(new Taken("failed", new StoreFailed("a pack is missing"))));
+        jobs.look();
+        clock.now = clock.now.plus(Duration.ofHours(3));
+        jobs.look();
+
+        assertThat(begun).containsExactly("backup", "drill");
+        assertThat(events).containsExactly("TM-SCH-002", "TM-SCH-011");
+        assertThat(jobs.backups().lastFailure()).isNull();
+        assertThat(jobs.others().get(0).schedule().lastFailure().message()).isEqualTo("a pack is missing");
     }
 }

@@ -35,6 +35,7 @@ import reactor.core.publisher.Mono;
 final class JobProcessesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final JobMessages.Request REQUEST = new JobMessages.Request(
+            JobKind.BACKUP,
             new EffectiveConfiguration.Text("/etc/tidemark.yaml", "# größer\ncluster: { prod: {} }\n"),
             List.of(new Timetable.Slot(Instant.parse("2026-12-24T02:30:00Z"), BackupKind.FULL)));
 
@@ -122,6 +123,14 @@ final class JobProcessesTest {
     @Test
     void request_ofAnotherVersion_isRefused() {
         assertThatThrownBy(() -> JobMessages.request("{\"version\":2}")).isInstanceOf(UsageError.class);
+        assertThatThrownBy(() -> JobMessages.request(JobMessages.line(REQUEST).replace("\"backup\"", "\"later\"")))
+                .hasMessageContaining("no scheduled job later");
         assertThatThrownBy(() -> JobMessages.request(null)).isInstanceOf(UsageError.class);
+    }
+
+    @Test
+    void request_ofAServiceThatKnowsOnlyBackups_isABackup() {
+        assertThat(JobMessages.request(JobMessages.line(REQUEST).replace("\"job\":\"backup\",", "")))
+                .isEqualTo(REQUEST);
     }
 }

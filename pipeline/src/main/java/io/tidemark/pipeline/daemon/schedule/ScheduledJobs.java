@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** Takes the scheduled backups of all clusters of a service. */
-public final class ScheduledBackups implements HostMetrics.Schedules {
+/** Runs the scheduled jobs of all clusters of a service: backups, and what else {@link JobKind} lists. */
+public final class ScheduledJobs implements HostMetrics.Schedules {
     private static final Duration TICK = Duration.ofSeconds(10);
 
     /** How long the service on a primary waits, so that one on a standby can start first. */
@@ -32,18 +32,18 @@ public final class ScheduledBackups implements HostMetrics.Schedules {
 
     private final Engine engine;
     private final EventLog events;
-    private final Map<String, ClusterSchedule> schedules = new ConcurrentHashMap<>();
+    private final Map<String, ClusterJobs> schedules = new ConcurrentHashMap<>();
     private final JobProcesses jobs;
     private final Disposable looking;
 
     /**
      * Checks the schedules regularly, until {@link #end}.
      *
-     * @param command starts a {@link ScheduledJob} with the options of this service
+     * @param command the launcher and the options of this service
      */
-    public ScheduledBackups(Engine engine, List<String> command, EventLog events) {
+    public ScheduledJobs(Engine engine, List<String> command, EventLog events) {
         // Waiting for a child must not take a thread from archiving.
-        this.jobs = new JobProcesses(command, new FileThreads("backups"));
+        this.jobs = new JobProcesses(command, new FileThreads("jobs"));
         this.engine = engine;
         this.events = events;
         this.looking = engine.files()
@@ -55,33 +55,33 @@ public final class ScheduledBackups implements HostMetrics.Schedules {
         Configuration configuration = context.configuration();
         schedules.entrySet().removeIf(entry -> {
             ClusterSettings cluster = configuration.clusters().get(entry.getKey());
-            boolean gone = cluster == null || !cluster.schedule().isSet();
+            boolean gone = cluster == null || !hasJobs(cluster);
             if (gone) {
                 entry.getValue().stop();
             }
             return gone;
         });
         configuration.clusters().values().stream()
-                .filter(cluster -> cluster.schedule().isSet())
+                .filter(ScheduledJobs::hasJobs)
                 .forEach(cluster -> follow(context, cluster, file));
+    }
+
+    private static boolean hasJobs(ClusterSettings cluster) {
+        return JobKind.ALL.stream().anyMatch(kind -> kind.timetable(cluster).isPresent());
     }
 
     private void follow(CommandContext context, ClusterSettings cluster, EffectiveConfiguration.Text file) {
         EventLog log = events.ofCluster(cluster.name());
-        Timetable timetable = new Timetable(cluster.schedule(), cluster.zone());
-        SlotWork work = due -> jobs.run(cluster.name(), new JobMessages.Request(file, due), log);
         Path data = cluster.dataDirectory();
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
                 cluster.name() + "/" + (data == null ? "" : context.node(cluster, data)));
-        ClusterSchedule known = schedules.get(cluster.name());
-        if (known == null) {
-            schedules.put(
-                    cluster.name(),
-                    new ClusterSchedule(timetable, () -> drawn.plus(waits(cluster)), work, engine.clock(), log));
-        } else {
-            known.follow(timetable, () -> drawn.plus(waits(cluster)), work);
-        }
+        schedules
+                .computeIfAbsent(cluster.name(), name -> new ClusterJobs(JobKind.ALL, engine.clock(), log))
+                .follow(
+                        cluster,
+                        () -> drawn.plus(waits(cluster)),
+                        kind -> due -> jobs.run(cluster.name(), new JobMessages.Request(kind, file, due), log));
     }
 
     /** Returns a delay that is always the same for the same name. */
@@ -99,19 +99,25 @@ public final class ScheduledBackups implements HostMetrics.Schedules {
     }
 
     private void look() {
-        schedules.values().forEach(ClusterSchedule::look);
+        schedules.values().forEach(ClusterJobs::look);
     }
 
     @Override
     public Standing.@Nullable Schedule of(String cluster) {
-        ClusterSchedule schedule = schedules.get(cluster);
-        return schedule == null ? null : schedule.standing();
+        ClusterJobs known = schedules.get(cluster);
+        return known == null ? null : known.backups();
     }
 
-    /** Starts no more backups, and cancels the running ones. The result completes when their processes are gone. */
+    @Override
+    public List<Standing.Job> jobs(String cluster) {
+        ClusterJobs known = schedules.get(cluster);
+        return known == null ? List.of() : known.others();
+    }
+
+    /** Starts no more jobs, and cancels the running ones. The result completes when their processes are gone. */
     public Mono<Void> end() {
         looking.dispose();
-        schedules.values().forEach(ClusterSchedule::stop);
+        schedules.values().forEach(ClusterJobs::stop);
         return jobs.end();
     }
 }
