@@ -114,6 +114,11 @@ public final class SealedObjects {
         return store.list(prefix, after).map(StoredObject::name);
     }
 
+    /** Returns the threads on which objects are decrypted and expanded. */
+    public Scheduler cpu() {
+        return cpu;
+    }
+
     /** Returns a compressor that uses the same threads as sealing and unsealing. */
     public Compress compress(int level) {
         return new Compress(level, cpu);

@@ -47,6 +47,10 @@ final class RecordAssembler implements RecordTaker {
     private Lsn start = Lsn.INVALID;
     private int totalLength;
     private int xid;
+
+    /** What the current record does to rows, until the reading has been told. */
+    private RowChange.@Nullable Kind rows;
+
     /** Number of bytes of the record that have not come yet. */
     private long remaining;
 
@@ -75,8 +79,10 @@ final class RecordAssembler implements RecordTaker {
                 ? reading.wants(resourceManager, fixed.get(16) & 0xf0)
                 : Wanted.NOTHING;
         if (wanted == Wanted.NOTHING) {
+            rows = null;
             return Wish.END;
         }
+        rows = RowChange.Kind.of(resourceManager, fixed.get(16));
         page = first;
         start = at;
         remaining = totalLength - (long) RecordHeader.BYTES;
@@ -104,6 +110,7 @@ final class RecordAssembler implements RecordTaker {
         if (part == Part.FILE) {
             int file = RecordParts.fileOfFirstBlock(bytes);
             if (file != 0 && !isNaming(file)) {
+                tellRows(file);
                 part = Part.NOTHING;
                 wanted = Wanted.NOTHING;
                 return;
@@ -119,6 +126,13 @@ final class RecordAssembler implements RecordTaker {
         }
     }
 
+    private void tellRows(int file) {
+        if (rows != null) {
+            reading.changesRows(rows, file);
+            rows = null;
+        }
+    }
+
     private void headers(ByteBuffer in) {
         while (in.hasRemaining() && parts.goesOn(remaining)) {
             parts.take(in.get());
@@ -131,6 +145,9 @@ final class RecordAssembler implements RecordTaker {
     private void choose() {
         if (parts.goesOn(remaining)) {
             return;
+        }
+        if (!parts.blocks().isEmpty()) {
+            tellRows((int) parts.blocks().get(0).relation().relation());
         }
         boolean naming = parts.problem() == null && namesAnObject();
         if (wanted == Wanted.NAMES && !naming) {
@@ -236,6 +253,14 @@ final class RecordAssembler implements RecordTaker {
     @Override
     public void cut(int length, int transaction) {
         reading.passed(Integer.toUnsignedLong(transaction), length);
+        if (totalLength > 0) {
+            tellRows(0);
+        } else if (transaction != 0) {
+            // The header is incomplete, so the record may be of any kind.
+            for (RowChange.Kind kind : RowChange.Kind.values()) {
+                reading.changesRows(kind, 0);
+            }
+        }
         RecordHeader record = header;
         // If the name of the relation has not come yet, assume that it is no catalog, which is almost certain.
         boolean known = wanted == Wanted.ALL || wanted == Wanted.NAMES && part != Part.HEADERS && part != Part.FILE;

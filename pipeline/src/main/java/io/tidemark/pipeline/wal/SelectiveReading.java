@@ -55,6 +55,13 @@ public interface SelectiveReading {
      */
     void passed(long xid, int totalLength);
 
+    /**
+     * Called for each record that changes rows, unless nothing of it is wanted. The record's CRC is not checked yet.
+     *
+     * @param file number of the table's file, unsigned; 0 if the input ends before that number
+     */
+    default void changesRows(RowChange.Kind kind, int file) {}
+
     /** Called for each wanted record, in order; lent until this returns. */
     void accept(WalRecord record);
 

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
 import java.nio.file.Path;
@@ -117,8 +118,21 @@ final class ParallelTimelinesTest {
         MadeWal wal = MadeWal.from(new Lsn(segment << 24), Wal.SIZE.bytes());
         LogFacts.Ends ends = new LogFacts.Ends(1, 0, time, time, wal.commit(700, time));
         LogFacts facts = new LogFacts(
-                1, null, ends, null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-                List.of(), List.of(), Set.of());
+                1,
+                null,
+                ends,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Set.of(),
+                ChangedFiles.UNKNOWN);
         repository.put(
                 ObjectNames.segment(Backups.SYSTEM, Wal.segment(timeline, segment)),
                 wal.bytes(),

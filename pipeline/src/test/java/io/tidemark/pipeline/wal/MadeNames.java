@@ -33,6 +33,53 @@ public final class MadeNames {
         return inserted(xid, database, 1259, pgClass(oid, schema, name, kind, rewritten));
     }
 
+    /** Makes one table a partition of another. */
+    public Lsn attach(int xid, int database, int child, int parent) {
+        return inserted(
+                xid,
+                database,
+                2611,
+                MadeWal.little(16).putInt(child).putInt(parent).putInt(1).array());
+    }
+
+    /** Writes one record for each row. */
+    public void rows(int xid, int database, int file, RowChange.Kind kind, int rows) {
+        int operation = switch (kind) {
+            case INSERTED -> INSERT;
+            case UPDATED -> 0x40;
+            case DELETED -> 0x10;
+        };
+        for (int i = 0; i < rows; i++) {
+            wal.parts(10, operation, xid, record(database, file, new byte[8], new byte[14]));
+        }
+    }
+
+    /** Writes a delete with flags: 0x08 takes back a speculative insert, 0x10 moves the row to another partition. */
+    public void delete(int xid, int database, int file, int flags) {
+        wal.parts(
+                10,
+                0x10,
+                xid,
+                record(
+                        database,
+                        file,
+                        new byte[8],
+                        MadeWal.little(8).put(7, (byte) flags).array()));
+    }
+
+    /** Writes one record that inserts many rows, as COPY does. */
+    public void copy(int xid, int database, int file, int rows) {
+        wal.parts(
+                9,
+                0xD0,
+                xid,
+                record(
+                        database,
+                        file,
+                        new byte[8],
+                        MadeWal.little(4).putShort(2, (short) rows).array()));
+    }
+
     public Lsn schema(int xid, int database, int oid, String name) {
         return inserted(xid, database, 2615, named(oid, name, 80).array());
     }

@@ -320,6 +320,13 @@ public final class ArchivedLog {
                 .read(segments.contentWithNext(segment, size), records, movedCatalogs);
     }
 
+    /** Does the same, but a segment that cannot be read or decrypted is no error: {@link #unreadable} then names it. */
+    public Mono<WalEnd> recordsIfReadable(
+            WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
+        return records(segment, records, movedCatalogs)
+                .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
+    }
+
     private Mono<LogFacts> passedOver() {
         return Mono.fromRunnable(() -> hasPassedOver.set(true));
     }

@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +69,9 @@ final class FactsJson {
         });
         add(json, "names", facts.names(), FactsJson::named);
         add(json, "transactions", facts.transactions(), one -> numbers(List.of(one.xid(), one.records(), one.bytes())));
+        if (!facts.changed().equals(ChangedFiles.UNKNOWN)) {
+            json.add("changed", changed(facts.changed()));
+        }
         add(json, "damage", facts.damage(), lsn -> new JsonPrimitive(lsn.toString()));
         add(json, "cut", facts.cut().stream().sorted().toList(), part -> new JsonPrimitive(word(part)));
         return json;
@@ -134,13 +138,26 @@ final class FactsJson {
                     elements(json, "damage").stream()
                             .map(one -> Lsn.parse(one.getAsString()))
                             .toList(),
-                    cut(json));
+                    cut(json),
+                    json.get("changed") instanceof JsonObject changed ? changed(changed) : ChangedFiles.UNKNOWN);
         } catch (IllegalArgumentException refused) {
             throw refused;
         } catch (RuntimeException refused) {
             // A field is missing, or has another type.
             throw new IllegalArgumentException("no facts of a segment: " + refused.getMessage(), refused);
         }
+    }
+
+    private static JsonObject changed(ChangedFiles files) {
+        JsonObject json = new JsonObject();
+        add(json, "inserted", files.inserted(), JsonPrimitive::new);
+        add(json, "updated", files.updated(), JsonPrimitive::new);
+        add(json, "deleted", files.deleted(), JsonPrimitive::new);
+        return json;
+    }
+
+    private static ChangedFiles changed(JsonObject json) {
+        return new ChangedFiles(numbers(json, "inserted"), numbers(json, "updated"), numbers(json, "deleted"));
     }
 
     private static JsonObject ends(LogFacts.Ends ends) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
@@ -17,15 +18,19 @@ import io.tidemark.pipeline.catalog.pack.StoredText;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.HeapPage;
+import io.tidemark.pipeline.wal.heap.HeapRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.heap.RelationKind;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -46,6 +51,8 @@ public final class BackupNames {
 
     private static final int DATABASES_AT_ONCE = 4;
     private static final String GLOBAL = "global";
+    private static final Pattern FIRST_FILES =
+            Pattern.compile(".*/(?:" + Pattern.quote(NamingCatalog.MAP) + "|(?:1259|1262|2611|2615)(?:\\.[0-9]+)?)");
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -53,7 +60,7 @@ public final class BackupNames {
     private final Scheduler cpu;
 
     private final Map<Integer, ManifestLine.Pack> packs = new HashMap<>();
-    /** By path: the relation maps, and the files that the three catalogs have in almost every database. */
+    /** By path: the relation maps, and the files that the catalogs have in almost every database. */
     private final TreeMap<String, StoredFile> files = new TreeMap<>();
 
     public BackupNames(SealedObjects objects, SystemIdentifier system, Header backup, Scheduler cpu) {
@@ -65,20 +72,56 @@ public final class BackupNames {
 
     /** Returns the names. For one subscription. Fails with the store's errors, and if the backup is damaged. */
     public Mono<List<CatalogChange>> read() {
-        return look(Pattern.compile(".*/(?:" + Pattern.quote(NamingCatalog.MAP) + "|(?:1259|1262|2615)(?:\\.[0-9]+)?)"))
-                .then(Mono.defer(() -> {
-                    StoredText text = new StoredText(
-                            new StoredChunks(
-                                    new PackReader(objects, new ReadingTurns(DATABASES_AT_ONCE)), system, packs, cpu),
-                            backup.cluster().blockSize());
-                    List<String> directories = files.keySet().stream()
-                            .filter(path -> path.endsWith("/" + NamingCatalog.MAP))
-                            .map(path -> path.substring(0, path.length() - NamingCatalog.MAP.length() - 1))
-                            .toList();
-                    return Flux.fromIterable(directories)
-                            .transform(inTurn(directory -> directory(text, directory), 1))
-                            .collect(ArrayList::new, List::addAll);
+        return look(FIRST_FILES).then(Mono.defer(() -> {
+            StoredText text = text();
+            return Flux.fromIterable(directories())
+                    .transform(inTurn(directory -> directory(text, directory), 1))
+                    .collect(ArrayList::new, List::addAll);
+        }));
+    }
+
+    /** Reads {@code pg_inherits} of some databases. For one subscription, and fails as {@link #read} does. */
+    Mono<Inheritance> inheritance(Set<Long> databases) {
+        Inheritance found = new Inheritance();
+        return look(FIRST_FILES).then(Mono.defer(() -> {
+            StoredText text = text();
+            return Flux.fromIterable(directories())
+                    .filter(directory -> databases.contains(database(directory)))
+                    .transform(inTurn(directory -> inheritance(text, directory, found), 1))
+                    .then(Mono.just(found));
+        }));
+    }
+
+    private Mono<Void> inheritance(StoredText text, String directory, Inheritance found) {
+        long database = database(directory);
+        return text.bytes(requireNonNull(files.get(directory + "/" + NamingCatalog.MAP)))
+                .flatMap(map -> rows(text, directory, NamingCatalog.RELATION, file(NamingCatalog.RELATION, map)))
+                .map(relations -> fileOf(ChangedFiles.INHERITS, relations))
+                .doOnNext(file -> found.addFile(new TableNames.Id(database, file)))
+                .flatMap(file -> eachRow(text, directory, file, row -> {
+                    if (row.state() != HeapRow.State.NEVER_VALID) {
+                        found.add(database, row.columns());
+                    }
                 }));
+    }
+
+    private StoredText text() {
+        return new StoredText(
+                new StoredChunks(new PackReader(objects, new ReadingTurns(DATABASES_AT_ONCE)), system, packs, cpu),
+                backup.cluster().blockSize());
+    }
+
+    private List<String> directories() {
+        return files.keySet().stream()
+                .filter(path -> path.endsWith("/" + NamingCatalog.MAP))
+                .map(path -> path.substring(0, path.length() - NamingCatalog.MAP.length() - 1))
+                .toList();
+    }
+
+    private static long database(String directory) {
+        return directory.equals(GLOBAL)
+                ? 0
+                : Long.parseLong(FilePath.parse(directory).name());
     }
 
     private Mono<Void> look(Pattern wanted) {
@@ -101,9 +144,7 @@ public final class BackupNames {
         if (map == null) {
             return Mono.just(List.of());
         }
-        long database = directory.equals(GLOBAL)
-                ? 0
-                : Long.parseLong(FilePath.parse(directory).name());
+        long database = database(directory);
         return text.bytes(map)
                 .flatMap(bytes -> (database == 0 ? databases(text, bytes) : relations(text, directory, database, bytes))
                         .doOnNext(all -> all.addAll(mapped(database, bytes))));
@@ -116,7 +157,8 @@ public final class BackupNames {
 
     private Mono<List<CatalogChange>> relations(StoredText text, String directory, long database, byte[] map) {
         return rows(text, directory, NamingCatalog.RELATION, file(NamingCatalog.RELATION, map))
-                .flatMap(relations -> rows(text, directory, NamingCatalog.SCHEMA, fileOfSchemas(relations))
+                .flatMap(relations -> rows(
+                                text, directory, NamingCatalog.SCHEMA, fileOf(NamingCatalog.SCHEMA.table(), relations))
                         .map(schemas -> {
                             List<CatalogChange> all = changes(NamingCatalog.SCHEMA, database, schemas);
                             relations.keySet().removeIf(oid -> oid < FIRST_OF_USERS && !NamingCatalog.SCHEMA.has(oid));
@@ -139,11 +181,11 @@ public final class BackupNames {
         return file.orElse(catalog.table());
     }
 
-    /** The catalog of schemas has no entry in the relation map. Its file is found like that of any other relation. */
-    private static long fileOfSchemas(Map<Long, StoredRow> relations) {
-        StoredRow row = relations.get(NamingCatalog.SCHEMA.table());
+    /** Returns the file of a catalog that has no entry in the relation map. It is found like that of any other relation. */
+    private static long fileOf(long catalog, Map<Long, StoredRow> relations) {
+        StoredRow row = relations.get(catalog);
         CatalogRow.Relation relation = row == null ? null : row.content().relation();
-        return relation == null ? NamingCatalog.SCHEMA.table() : relation.file();
+        return relation == null ? catalog : relation.file();
     }
 
     private static List<CatalogChange> changes(NamingCatalog catalog, long database, Map<Long, StoredRow> rows) {
@@ -153,29 +195,34 @@ public final class BackupNames {
     }
 
     private Mono<Map<Long, StoredRow>> rows(StoredText text, String directory, NamingCatalog catalog, long file) {
+        int major = backup.cluster().postgres();
+        return Mono.defer(() -> {
+            Map<Long, StoredRow> rows = new TreeMap<>();
+            return eachRow(
+                            text,
+                            directory,
+                            file,
+                            row -> StoredRow.of(row, catalog, major)
+                                    .ifPresent(
+                                            found -> rows.merge(found.content().oid(), found, StoredRow::newer)))
+                    .then(Mono.just(rows));
+        });
+    }
+
+    private Mono<Void> eachRow(StoredText text, String directory, long file, Consumer<HeapRow> rows) {
         String path = directory + "/" + file;
         // A catalog has another file after VACUUM FULL, which is rare. Then read the manifest once more.
         Mono<Void> there =
                 files.containsKey(path) ? Mono.empty() : look(Pattern.compile(Pattern.quote(path) + "(?:\\.[0-9]+)?"));
-        int major = backup.cluster().postgres();
-        return there.then(Mono.defer(() -> {
-            Map<Long, StoredRow> rows = new TreeMap<>();
-            return Flux.fromStream(() -> files.entrySet().stream()
-                            .filter(one ->
-                                    one.getKey().equals(path) || one.getKey().startsWith(path + "."))
-                            .map(Map.Entry::getValue)
-                            .toList()
-                            .stream())
-                    .transform(inTurn(
-                            part -> text.pages(
-                                    part,
-                                    page -> new HeapPage(page)
-                                            .rows()
-                                            .forEach(row -> StoredRow.of(row, catalog, major)
-                                                    .ifPresent(found -> rows.merge(
-                                                            found.content().oid(), found, StoredRow::newer)))),
-                            1))
-                    .then(Mono.just(rows));
-        }));
+        return there.thenMany(Flux.fromStream(() -> files.entrySet().stream()
+                        .filter(one -> one.getKey().equals(path) || one.getKey().startsWith(path + "."))
+                        .map(Map.Entry::getValue)
+                        .toList()
+                        .stream()))
+                .transform(inTurn(
+                        part -> text.pages(
+                                part, page -> new HeapPage(page).rows().forEach(rows)),
+                        1))
+                .then();
     }
 }

@@ -14,6 +14,9 @@ final class KnownNames {
     /** The transaction of rows that come from a backup. */
     private static final long BEFORE_ALL = 0;
 
+    /** The OID of the schema {@code public}. */
+    static final long PUBLIC = 2200;
+
     private final Map<Long, String> databases = new HashMap<>();
     private final Map<InDatabase, String> schemas = new HashMap<>();
     private final Map<InDatabase, Known> relations = new HashMap<>();
@@ -81,7 +84,8 @@ final class KnownNames {
 
     @Nullable
     String schema(long database, long oid) {
-        return schemas.get(new InDatabase(database, oid));
+        // A database that is newer than the backup has this schema from its template, without a row in the log.
+        return schemas.getOrDefault(new InDatabase(database, oid), oid == PUBLIC ? "public" : null);
     }
 
     /** Returns the relation after its last change. */

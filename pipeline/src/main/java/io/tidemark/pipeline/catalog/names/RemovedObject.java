@@ -4,12 +4,13 @@ import io.tidemark.pipeline.wal.heap.RelationKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A relation or a database that lost its content.
+ * A relation or a database that lost its content, or some of its rows.
  *
  * @param oid unsigned
  * @param schema null for a database, or if it is not known
  * @param name null if it is not known
  * @param schemaOid tells schemas apart that had the same name at different times; 0 if it is not known
+ * @param rows how many rows were deleted or updated; 0 if the object was dropped or truncated
  */
 public record RemovedObject(
         How how,
@@ -17,7 +18,14 @@ public record RemovedObject(
         RelationKind kind,
         @Nullable String schema,
         @Nullable String name,
-        long schemaOid) {
+        long schemaOid,
+        long rows) {
+
+    /** For an object that lost all its content. */
+    public RemovedObject(
+            How how, long oid, RelationKind kind, @Nullable String schema, @Nullable String name, long schemaOid) {
+        this(how, oid, kind, schema, name, schemaOid, 0);
+    }
 
     /** For an object whose schema is not known. */
     public RemovedObject(How how, long oid, RelationKind kind, @Nullable String schema, @Nullable String name) {
@@ -28,12 +36,18 @@ public record RemovedObject(
         DROPPED("dropped"),
         /** It still exists, but is empty. */
         TRUNCATED("truncated"),
-        DATABASE_DROPPED("dropped");
+        DATABASE_DROPPED("dropped"),
+        ROWS_DELETED("deleted"),
+        ROWS_UPDATED("updated");
 
         private final String word;
 
         How(String word) {
             this.word = word;
+        }
+
+        public boolean isOfRows() {
+            return this == ROWS_DELETED || this == ROWS_UPDATED;
         }
 
         @Override

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects that one transaction dropped or truncated.
+ * The objects that one transaction dropped or truncated, or in which it deleted or updated rows.
  *
  * @param segment the segment in which the record begins
  * @param lsn start of the commit record; for DROP DATABASE, start of the record that removes the files, which comes earlier

@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import io.tidemark.pipeline.json.Json;
@@ -56,7 +57,8 @@ record TimelineReport(
             List<RecoveryMap.Gap> gaps,
             List<Backup> backups,
             List<Point> restorePoints,
-            List<Rotation> keyRotations) {
+            List<Rotation> keyRotations,
+            List<LogEvent.Shown> drops) {
         static Timeline of(RecoveryMap map, RecoveryMap.Lane lane) {
             RecoveryMap.Fork fork = lane.fork();
             return new Timeline(
@@ -77,7 +79,8 @@ record TimelineReport(
                             .toList(),
                     lane.keyRotations().stream()
                             .map(one -> new Rotation(one.at(), one.node().name(), one.provider(), one.key()))
-                            .toList());
+                            .toList(),
+                    lane.drops().stream().map(LogEvent::shown).toList());
         }
     }
 

@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
             "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
             "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
             "tidemark restore --to /srv/pg --before 'drop table shop.orders'",
+            "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
             "tidemark restore --to /srv/pg --name before-drop --tablespace-map /mnt/ts=/srv/ts"
         })
 public final class RestoreCommand implements Verb {
@@ -74,7 +75,10 @@ public final class RestoreCommand implements Verb {
             description = "Restore to a target at which a database was being dropped, although it is invalid then.")
     boolean allowInvalidDatabase;
 
-    @Option(names = "--yes", description = "With --before: restore without a question.")
+    @Option(
+            names = "--yes",
+            description =
+                    "With --before: restore without a question. If several transactions fit a DELETE or an UPDATE, it is refused.")
     boolean yes;
 
     @Option(names = "--json", description = "One JSON object on standard output.")
@@ -89,24 +93,28 @@ public final class RestoreCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
+        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         RestoreRequest request = asked.request(
-                context.workingDirectory(),
-                new TimeReader(context.clock().withZone(ZoneId.systemDefault())),
-                context.cluster().dataDirectory());
+                context.workingDirectory(), times, context.cluster().dataDirectory());
         RootExpectation expected = root == null ? null : expectation(root);
         List<String> configuration =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
-        UndoneStatement statement = asked.before();
+        UndoneStatement statement = asked.before(times);
         try (RestoreOperation operation = new RestoreOperation(context, repositories, expected, configuration)) {
-            TurningPoint point = statement == null ? null : operation.turningPoint(request, statement);
+            TurningPoint point = statement == null
+                    ? null
+                    : operation.turningPoint(
+                            request,
+                            statement,
+                            yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
             RestorePlan plan = operation.plan(point == null ? request : point.target(request));
             // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
             if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
                 plan.draft().stop().requireValidDatabases();
             }
             TurningPointText before = point == null ? null : new TurningPointText(point);
-            if (before != null) {
-                OldWalCheck.requireNoLaterDrop(plan.draft().system().unarchived());
+            if (statement != null && point != null) {
+                requireNothingLater(statement, point, plan);
             }
             if (!dryRun) {
                 announce(context, plan, before);
@@ -121,6 +129,20 @@ public final class RestoreCommand implements Verb {
             }
         }
         return ExitCode.DONE;
+    }
+
+    /** The search has seen only the archive, and a cluster that is replaced may have later WAL. */
+    private static void requireNothingLater(UndoneStatement statement, TurningPoint point, RestorePlan plan) {
+        statement
+                .rows()
+                .ifPresentOrElse(
+                        kind -> OldWalCheck.requireNoLaterRows(
+                                plan.draft().system().unarchived(),
+                                kind,
+                                point.removed().database(),
+                                point.position()),
+                        () -> OldWalCheck.requireNoLaterDrop(
+                                plan.draft().system().unarchived()));
     }
 
     /** What {@code --json} prints. The last three are there only after a restore was carried out. */

@@ -111,15 +111,15 @@ final class RestoreOptions {
      * the target.
      */
     @Nullable
-    UndoneStatement before() {
-        return target.before();
+    UndoneStatement before(TimeReader times) {
+        return target.before(times);
     }
 
     private void requirePromotion() {
         if (action() != RestoreRequest.Action.PROMOTE) {
             throw new UsageError(
                     "--action " + action + " does not go with --before: until the server is promoted, the statement's"
-                            + " transaction is open, and its lock keeps everybody from the table",
+                            + " transaction is open, and its locks can keep everybody from the table",
                     "leave --action out");
         }
     }

@@ -54,9 +54,16 @@ final class TargetOptions {
             names = "--before",
             paramLabel = "SQL",
             description =
-                    "Recover to the last moment before something was dropped or truncated: 'drop table shop.orders'.")
+                    "Recover to the last moment before a DROP, TRUNCATE, DELETE or UPDATE: 'drop table shop.orders', 'delete from shop.orders'.")
     @Nullable
     String before;
+
+    @Option(
+            names = "--since",
+            paramLabel = "T",
+            description = "With --before a DELETE or an UPDATE: search only the WAL from this time on.")
+    @Nullable
+    String since;
 
     @Option(names = "--exclusive", description = "Stop just before the target (--time, --lsn, --xid).")
     boolean exclusive;
@@ -104,6 +111,9 @@ final class TargetOptions {
      * @param times reads points in time; a time without a zone is in the zone of this host
      */
     RestoreRequest request(Path directory, TimeReader times) {
+        if (before == null && since != null) {
+            throw new UsageError("--since has no meaning without --before", "--time restores to a time");
+        }
         if (before != null && exclusive) {
             throw new UsageError("--exclusive has no meaning with --before, which stops just before in any case");
         }
@@ -131,8 +141,12 @@ final class TargetOptions {
 
     /** Returns null without {@code --before}. The caller searches the WAL for the statement, and makes the position before it the target. */
     @Nullable
-    UndoneStatement before() {
-        return before == null ? null : UndoneStatement.parse(before);
+    UndoneStatement before(TimeReader times) {
+        if (before == null) {
+            return null;
+        }
+        UndoneStatement statement = UndoneStatement.parse(before);
+        return since == null ? statement : statement.notBefore(times.read(since));
     }
 
     private RestoreRequest.Follow follow() {

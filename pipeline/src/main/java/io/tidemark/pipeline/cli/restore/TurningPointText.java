@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.restore;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what {@code restore --before} has found: what was dropped or truncated, and how many transactions came after it. */
+/** Prints what {@code restore --before} has found: what was lost, and how many transactions came after it. */
 final class TurningPointText {
     private static final int MOST_NAMES = 8;
 
@@ -43,7 +44,7 @@ final class TurningPointText {
         return lines;
     }
 
-    private static String words(RemovedObjects removed, ZoneId here) {
+    static String words(RemovedObjects removed, ZoneId here) {
         RemovedObject first = removed.objects().get(0);
         String names = removed.objects().stream()
                 .limit(MOST_NAMES)
@@ -52,10 +53,14 @@ final class TurningPointText {
         int more = removed.objects().size() - MOST_NAMES;
         String database = removed.databaseName();
         Instant time = removed.time();
-        return (removed.isDatabase() ? "database " : "")
+        long rows = Candidates.rows(removed);
+        String what = first.how().isOfRows()
+                ? rows + (rows == 1 ? " row of " : " rows of ")
+                : removed.isDatabase() ? "database " : "";
+        return what
                 + names
                 + (more > 0 ? " and " + more + " more" : "")
-                + (removed.objects().size() == 1 ? " was " : " were ")
+                + ((first.how().isOfRows() ? rows : removed.objects().size()) == 1 ? " was " : " were ")
                 + first.how()
                 + (removed.isDatabase() || database == null ? "" : " in database " + database)
                 + (time == null ? "" : " at " + TargetTime.print(time, here));
@@ -81,7 +86,8 @@ final class TurningPointText {
             RemovedObject.How what,
             long oid,
             @Nullable String schema,
-            @Nullable String name) {}
+            @Nullable String name,
+            @Json.IfPresent @Nullable Long rows) {}
 
     Report report() {
         List<Removal> earlier = point.others().stream()
@@ -97,7 +103,12 @@ final class TurningPointText {
 
     private static Removal removal(RemovedObjects removed, Lsn position) {
         List<Removed> objects = removed.objects().stream()
-                .map(one -> new Removed(one.how(), one.oid(), one.schema(), one.name()))
+                .map(one -> new Removed(
+                        one.how(),
+                        one.oid(),
+                        one.schema(),
+                        one.name(),
+                        one.how().isOfRows() ? Long.valueOf(one.rows()) : null))
                 .toList();
         return new Removal(removed.lsn(), removed.xid(), removed.time(), removed.databaseName(), objects, position);
     }

@@ -3,12 +3,11 @@ package io.tidemark.pipeline.cli.text;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.failure.UsageError;
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,7 @@ public final class Confirmation {
     private final Scheduler files;
 
     /** @param person standard input; null if nobody is there to answer */
-    Confirmation(PrintStream question, @Nullable InputStream person, Scheduler files) {
+    public Confirmation(PrintStream question, @Nullable InputStream person, Scheduler files) {
         this.question = question;
         this.person = person;
         this.files = files;
@@ -62,11 +61,38 @@ public final class Confirmation {
                         : Mono.error(new UsageError("nothing was restored: the answer was not yes", HINT)));
     }
 
+    /**
+     * Asks which of several numbered lines is meant.
+     *
+     * @return the number, from 1; empty if nobody is there. Fails with {@link UsageError} for any other answer.
+     */
+    public Mono<Integer> choose(String words, int lines) {
+        InputStream answers = person;
+        if (answers == null) {
+            return Mono.empty();
+        }
+        return Mono.fromCallable(() -> {
+                    question.print(words + (lines == 1 ? " [1] " : " [1-" + lines + "] "));
+                    question.flush();
+                    return answer(answers);
+                })
+                .subscribeOn(files)
+                .map(answer -> answer.matches("[0-9]{1,4}") ? Integer.parseInt(answer) : 0)
+                .filter(number -> number >= 1 && number <= lines)
+                .switchIfEmpty(Mono.error(() -> new UsageError(
+                        "nothing was restored: the answer was not a number of the list",
+                        "run the command again, and type the number in the first column")));
+    }
+
     /** Reads a line; empty at the end of the input. The stream belongs to the process, and stays open. */
     private static String answer(InputStream answers) {
         try {
-            String line = new BufferedReader(new InputStreamReader(answers, StandardCharsets.UTF_8)).readLine();
-            return line == null ? "" : line.strip().toLowerCase(Locale.ROOT);
+            // A buffer would take the answer to the next question too.
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            for (int next = answers.read(); next >= 0 && next != '\n'; next = answers.read()) {
+                line.write(next);
+            }
+            return line.toString(StandardCharsets.UTF_8).strip().toLowerCase(Locale.ROOT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

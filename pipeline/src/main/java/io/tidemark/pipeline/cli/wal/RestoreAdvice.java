@@ -8,12 +8,16 @@ import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogQuery;
+import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.restore.time.TargetTime;
+import io.tidemark.pipeline.wal.RowChange;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,9 @@ record RestoreAdvice(String brings, String command) {
         }
         if (query instanceof LogQuery.AroundTime around) {
             return around(around.time(), finding);
+        }
+        if (!found.changes().isEmpty()) {
+            return changes(found.changes(), options);
         }
         if (!found.transactions().isEmpty()) {
             return found.transactions().size() > 1
@@ -88,6 +95,29 @@ record RestoreAdvice(String brings, String command) {
                                         TargetTime.setting(time).replace("\"", ""))));
     }
 
+    /** Suggests a restore to just before the largest DELETE, and one for the largest UPDATE. */
+    private static List<RestoreAdvice> changes(List<TableChange> changes, GlobalOptions options) {
+        List<RestoreAdvice> advice = new ArrayList<>();
+        for (RowChange.Kind kind : List.of(RowChange.Kind.DELETED, RowChange.Kind.UPDATED)) {
+            changes.stream()
+                    .filter(change -> change.rows().of(kind) > 0)
+                    .max(Comparator.comparingLong(
+                                    (TableChange change) -> change.rows().of(kind))
+                            .thenComparing(change -> change.rows().time()))
+                    .ifPresent(change -> advice.add(new RestoreAdvice(
+                            "to restore to the moment before transaction "
+                                    + change.rows().xid() + ", which "
+                                    + kind.name().toLowerCase(Locale.ROOT) + " the most rows",
+                            command(
+                                    options,
+                                    change.along(),
+                                    "--lsn",
+                                    change.at().lsn().toString(),
+                                    "--exclusive"))));
+        }
+        return advice;
+    }
+
     private static RestoreAdvice latest(GlobalOptions options) {
         return new RestoreAdvice("to restore to the last commit in the archive", command(options, null));
     }
@@ -108,7 +138,7 @@ record RestoreAdvice(String brings, String command) {
     private static RestoreAdvice before(LogEvent loss, LogQuery.End end, GlobalOptions options) {
         String statement = statement(loss);
         return new RestoreAdvice(
-                "to restore to the last moment with " + Printable.of(WalFindText.names(loss)),
+                "to restore to the last moment with " + Printable.of(loss.firstNames()),
                 end == LogQuery.End.NOW && statement != null
                         ? command(options, null, "--before", statement)
                         : command(

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
             "tidemark wal find",
             "tidemark wal find --time \"yesterday 15:00\"          commits around a time",
             "tidemark wal find --dropped shop.orders               when was the table dropped?",
+            "tidemark wal find --table shop.orders                 who deleted the rows?",
             "tidemark wal find --restore-point before-release",
             "tidemark wal find --xid 7412",
             "tidemark wal find --biggest --from 03:00 --to 04:00   who filled the disk?"

@@ -39,6 +39,15 @@ final class WalFindOptions {
     String dropped;
 
     @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            description =
+                    "The transactions that inserted, updated and deleted the most rows of a table (orders, shop.orders) and of its"
+                            + " partitions. Without --from, only the last day in the archive is searched.")
+    @Nullable
+    String table;
+
+    @Option(
             names = "--restore-point",
             arity = "0..1",
             fallbackValue = "",
@@ -57,7 +66,7 @@ final class WalFindOptions {
     @Option(
             names = "--biggest",
             description =
-                    "The transactions that wrote the most WAL. Without --from, only the last day in the archive is searched.")
+                    "The transactions that wrote the most WAL, with the rows that they changed. Without --from, only the last day in the archive is searched.")
     boolean biggest;
 
     @Option(names = "--from", paramLabel = "T", description = "Only what happened at or after this time.")
@@ -102,6 +111,9 @@ final class WalFindOptions {
         if (dropped != null) {
             return new LogQuery.Losses(wanted(dropped), window, count(MANY));
         }
+        if (table != null) {
+            return new LogQuery.OfTable(table(table), window, count(SOME));
+        }
         if (restorePoint != null) {
             return new LogQuery.RestorePoints(restorePoint, window, count(MANY));
         }
@@ -113,6 +125,7 @@ final class WalFindOptions {
         add(questions, "--time", time);
         add(questions, "--dropped", dropped);
         add(questions, "--restore-point", restorePoint);
+        add(questions, "--table", table);
         add(questions, "--xid", xid);
         add(questions, "--biggest", biggest ? "" : null);
         return questions;
@@ -133,6 +146,20 @@ final class WalFindOptions {
         try {
             String single = WantedName.ofDatabase(name).database();
             return new WantedName(WantedName.What.ANYTHING, null, null, single);
+        } catch (IllegalArgumentException severalParts) {
+            return relation;
+        }
+    }
+
+    /** A name without a dot can be a table in any schema. */
+    private static WantedName table(String name) {
+        WantedName relation = OptionText.parsed("--table", name, text -> WantedName.ofRelation(text, null));
+        try {
+            return new WantedName(
+                    WantedName.What.RELATION,
+                    null,
+                    null,
+                    WantedName.ofDatabase(name).database());
         } catch (IllegalArgumentException severalParts) {
             return relation;
         }

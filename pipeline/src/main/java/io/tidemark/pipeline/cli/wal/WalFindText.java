@@ -1,28 +1,34 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.catalog.rows.CommittedRows;
+import io.tidemark.pipeline.catalog.rows.TableRows;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
-import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
+import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
+import io.tidemark.pipeline.wal.RowChange;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the result of {@code wal find}: the events, which WAL was searched, and restore commands. */
 final class WalFindText {
-    private static final int SHOWN = 3;
+    private static final int TABLES_SHOWN = 10;
 
     private final WalQueryOperation.Searched answer;
     private final String sought;
@@ -41,13 +47,29 @@ final class WalFindText {
             out.println("found no " + Printable.of(sought));
         } else {
             TextTable table = new TextTable("time", "timeline", "LSN", "xid", "what");
-            answer.found().events().forEach(event -> row(table, event.time(), event.at(), event.xid(), what(event)));
-            answer.found().transactions().forEach(one -> row(table, one.time(), one.last(), one.xid(), what(one)));
+            answer.found().events().forEach(event -> row(table, event.time(), event.at(), event.xid(), event.words()));
+            for (WrittenTransaction one : answer.found().transactions()) {
+                row(table, one.time(), one.last(), one.xid(), what(one));
+                rows(one.tables()).forEach(line -> table.row("", "", "", "", "  " + line));
+                if (!one.rowsComplete()) {
+                    table.row(
+                            "",
+                            "",
+                            "",
+                            "",
+                            "  rows were counted in only a part of its WAL: --table counts all rows of one table");
+                }
+            }
+            for (TableChange change : answer.found().changes()) {
+                List<String> lines = changed(change.rows());
+                row(table, change.rows().time(), change.at(), change.rows().xid(), lines.get(0));
+                lines.stream().skip(1).forEach(line -> table.row("", "", "", "", "  " + line));
+            }
             table.print(out);
         }
         out.println();
         out.println(reach());
-        answer.found().notes().forEach(out::println);
+        answer.found().notes().forEach(note -> out.println(Printable.of(note)));
         if (answer.found().isNothing()) {
             out.println("WAL that is missing was not searched: `tidemark wal gaps` lists it.");
         }
@@ -71,6 +93,31 @@ final class WalFindText {
                 what);
     }
 
+    /** Returns one line for a single table. For several, such as partitions, their sum comes first. */
+    private static List<String> changed(CommittedRows commit) {
+        List<String> lines = new ArrayList<>(rows(commit.tables()));
+        if (commit.tables().size() > 1) {
+            lines.add(0, commit.tables().size() + " tables: " + counts(commit::of));
+        }
+        return lines;
+    }
+
+    private static List<String> rows(List<TableRows> tables) {
+        List<String> lines = new ArrayList<>();
+        tables.stream().limit(TABLES_SHOWN).forEach(one -> lines.add(one.table() + ": " + counts(one::of)));
+        if (tables.size() > TABLES_SHOWN) {
+            lines.add("and " + (tables.size() - TABLES_SHOWN) + " more: --json shows all");
+        }
+        return lines;
+    }
+
+    private static String counts(ToLongFunction<RowChange.Kind> rows) {
+        return Stream.of(RowChange.Kind.values())
+                .filter(kind -> rows.applyAsLong(kind) > 0)
+                .map(kind -> rows.applyAsLong(kind) + " " + kind.name().toLowerCase(Locale.ROOT))
+                .collect(Collectors.joining(", "));
+    }
+
     private String reach() {
         Instant from = answer.reach().from();
         Instant to = answer.reach().to();
@@ -79,23 +126,6 @@ final class WalFindText {
                 ? "In " + where + " there is no readable WAL in which a transaction ended."
                 : "Searched the WAL in " + where + ", whose transactions ended from " + TargetTime.in(from, here)
                         + " to " + TargetTime.in(to, here) + ".";
-    }
-
-    private static String what(LogEvent event) {
-        return switch (event.kind()) {
-            case COMMIT -> "commit";
-            case RESTORE_POINT -> "restore point \"" + event.names().get(0) + '"';
-            case DROP -> "dropped " + names(event);
-            case TRUNCATE -> "truncated " + names(event);
-            case DROP_DATABASE -> "dropped database " + names(event);
-        };
-    }
-
-    /** Returns the first names only, because a dropped schema can have very many tables. */
-    static String names(LogEvent event) {
-        int more = event.names().size() - SHOWN;
-        return event.names().stream().limit(SHOWN).collect(Collectors.joining(", "))
-                + (more > 0 ? " and " + more + " more" : "");
     }
 
     private static String what(WrittenTransaction one) {
@@ -118,13 +148,14 @@ final class WalFindText {
             List<String> notes) {}
 
     String json() {
-        Stream<Object> events = Stream.concat(
-                answer.found().events().stream().map(LogEvent::shown),
-                answer.found().transactions().stream().map(WrittenTransaction::shown));
+        List<Object> events = new ArrayList<>();
+        answer.found().events().forEach(event -> events.add(event.shown()));
+        answer.found().transactions().forEach(one -> events.add(one.shown()));
+        answer.found().changes().forEach(change -> events.add(change.shown()));
         return Json.of(new Shown(
                 answer.repository(),
                 answer.reach(),
-                events.toList(),
+                events,
                 advice.stream().map(RestoreAdvice::command).toList(),
                 answer.found().notes()));
     }

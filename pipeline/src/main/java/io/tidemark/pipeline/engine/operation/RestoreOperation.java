@@ -12,6 +12,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.TurningPointSearch;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -110,10 +112,16 @@ public final class RestoreOperation implements AutoCloseable {
      * Finds the last moment before a statement, in the first repository that contains the statement. An optional repository may
      * lack the newest one, so it is asked only if the required ones were searched and do not have any.
      *
+     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
      * @return if none contains it, fails with the failure of the first repository that was searched; if none could be searched,
      *     with that of the first one
      */
-    public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement) {
+    public TurningPoint turningPoint(RestoreRequest request, UndoneStatement statement, Candidates.Choice choice) {
+        AtomicBoolean asked = new AtomicBoolean();
+        Candidates.Choice once = candidates -> {
+            asked.set(true);
+            return choice.of(candidates);
+        };
         List<RepositorySettings> sorted = repositories.stream()
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
@@ -126,10 +134,14 @@ public final class RestoreOperation implements AutoCloseable {
             }
             Mono<Repository> opening = opening(settings);
             try (Repository repository = await(opening)) {
-                return TurningPointSearch.find(repository, request, statement, context.cpu());
+                return TurningPointSearch.find(repository, request, statement, once, context.cpu());
             } catch (BranchUndecided undecided) {
                 throw undecided.refusal();
             } catch (RuntimeException failure) {
+                if (asked.get()) {
+                    // A repository that lags may have only one of the candidates, and must not decide instead.
+                    throw failure;
+                }
                 first = first == null ? failure : first;
                 if (notThere == null && failure instanceof RefusedForSafety refused) {
                     notThere = refused;

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last position before an object was dropped or truncated, and what was committed after it.
+ * The last position before an object was dropped or truncated, or lost rows, and what was committed after it.
  *
  * @param repository the repository whose WAL was searched
  * @param position where recovery must end; no record from here on is replayed

@@ -9,11 +9,13 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.names.DropSearch;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.rows.RowSearch;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
@@ -21,6 +23,7 @@ import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.history.ParallelTimelines;
 import io.tidemark.pipeline.restore.history.SpanSearch;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
+import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
 import io.tidemark.pipeline.wal.rmgr.XactData;
@@ -37,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE. Searches along one timeline: the one that the
+ * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an UPDATE.
+ * Searches along one timeline: the one that the
  * user names, or the one that a restore to the newest moment follows.
  */
 public final class TurningPointSearch {
@@ -48,12 +52,15 @@ public final class TurningPointSearch {
     private final ArchivedLog log;
     private final ArchivedPath path;
     private final DropSearch removals;
+    private final RowSearch rows;
 
-    private TurningPointSearch(String repository, ArchivedLog log, ArchivedPath path, DropSearch removals) {
+    private TurningPointSearch(
+            String repository, ArchivedLog log, ArchivedPath path, Inventory inventory, Scheduler cpu) {
         this.repository = repository;
         this.log = log;
         this.path = path;
-        this.removals = removals;
+        this.removals = new DropSearch(log, inventory, cpu);
+        this.rows = new RowSearch(log, inventory, path.spans(), cpu);
     }
 
     /**
@@ -61,12 +68,17 @@ public final class TurningPointSearch {
      * names similar objects.
      *
      * @param asked says which system and which timeline is meant
+     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
      */
     public static TurningPoint find(
-            Repository repository, RestoreRequest asked, UndoneStatement statement, Scheduler cpu) {
+            Repository repository,
+            RestoreRequest asked,
+            UndoneStatement statement,
+            Candidates.Choice choice,
+            Scheduler cpu) {
         Supplier<RefusedForSafety> noWal = () -> new RefusedForSafety(
                 repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
-                        + ", so what was dropped cannot be found",
+                        + ", so the statement cannot be found",
                 "tidemark info shows what the repository has");
         ArchivedLog log =
                 awaitOptional(ArchivedLog.of(repository, asked.system())).orElseThrow(noWal);
@@ -79,7 +91,7 @@ public final class TurningPointSearch {
         }
         return of(repository.name(), log, spans, asked.timeline(), cpu)
                 .orElseThrow(noWal)
-                .find(statement);
+                .find(statement, choice);
     }
 
     /**
@@ -89,8 +101,10 @@ public final class TurningPointSearch {
      */
     static Optional<TurningPointSearch> of(
             String repository, ArchivedLog log, List<LogSpan> spans, @Nullable TimelineId timeline, Scheduler cpu) {
+        Inventory inventory = new Inventory(log.objects(), log.system());
         return ArchivedPath.all(
                         log,
+                        inventory,
                         spans.stream()
                                 .filter(span ->
                                         timeline == null || span.timeline().compareTo(timeline) <= 0)
@@ -98,10 +112,20 @@ public final class TurningPointSearch {
                 .stream()
                 .filter(path -> timeline == null || path.timeline().equals(timeline))
                 .findFirst()
-                .map(path -> new TurningPointSearch(repository, log, path, new DropSearch(log, cpu)));
+                .map(path -> new TurningPointSearch(repository, log, path, inventory, cpu));
     }
 
-    TurningPoint find(UndoneStatement statement) {
+    TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
+        Optional<RowChange.Kind> kind = statement.rows();
+        if (kind.isEmpty()) {
+            return newestRemoval(statement);
+        }
+        Candidates candidates = new CandidateSearch(repository, log, path, rows).find(statement, kind.get());
+        RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
+        return withLaterCommits(chosen, chosen.lsn(), List.of());
+    }
+
+    private TurningPoint newestRemoval(UndoneStatement statement) {
         List<LogSpan> way = path.spans();
         List<TurningPoint.Other> found = removals.newestFirst(way, statement.wanted())
                 .filter(statement::isOf)
@@ -148,6 +172,7 @@ public final class TurningPointSearch {
             if (!found.segment().start(path.size()).isAfter(removed.segment().end(path.size()))) {
                 awaitDone(log.records(found.segment(), record -> {
                     if (!record.start().lsn().isBefore(position)
+                            && !record.start().lsn().equals(removed.lsn())
                             && record.xid() != removed.xid()
                             && MainData.of(record) instanceof XactData.Commit commit) {
                         add.accept(1L, commit.completion().time());

@@ -4,8 +4,12 @@ import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObject.How;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.rows.WantedRows;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.wal.RowChange;
+import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,12 +17,27 @@ import java.util.regex.Pattern;
  * The statement that a restore is to undo, as the user typed it or copied it from a log: {@code DROP TABLE IF EXISTS
  * shop.orders CASCADE;}.
  *
- * @param how whether it drops or truncates
+ * @param how what it does
  * @param wanted the object's name
+ * @param children whether a DELETE or an UPDATE reaches partitions
+ * @param since a DELETE or an UPDATE is searched for from this time on
  */
-public record UndoneStatement(How how, WantedName wanted) {
+public record UndoneStatement(How how, WantedName wanted, WantedRows.Children children, Instant since) {
     private static final String EXPECTED =
-            "write it as in SQL: --before 'drop table shop.orders', 'truncate orders', 'drop database crm' or 'drop schema shop'";
+            "write it as in SQL: --before 'drop table shop.orders', 'truncate orders', 'drop database crm', 'drop schema shop',"
+                    + " 'delete from orders' or 'update orders'";
+
+    private static final String IDENTIFIER = "(?:\"(?:[^\"]|\"\")*+\"|[\\p{L}\\p{N}_$]++)";
+
+    /** A DELETE or an UPDATE up to the end of the table's name. The rest is ignored, because the WAL does not contain statements. */
+    private static final Pattern OF_ROWS = Pattern.compile(
+            "\\s*(?:(?<delete>delete\\s+from)|update)(?<only>\\s+only(?=[\\s\"]))?+(?=[\\s\"])\\s*(?<name>" + IDENTIFIER
+                    + "(?:\\s*\\.\\s*" + IDENTIFIER + ")*+)(?=[\\s;*]|$)",
+            Pattern.CASE_INSENSITIVE);
+
+    private UndoneStatement(How how, WantedName wanted) {
+        this(how, wanted, WantedRows.Children.INCLUDED, Instant.MIN);
+    }
 
     /** The part of the statement before the name. */
     private static final Pattern BEGINNING = Pattern.compile(
@@ -31,11 +50,16 @@ public record UndoneStatement(How how, WantedName wanted) {
             "(?:\\s*\\*)?(?:\\s+(?:restart|continue)\\s+identity)?(?:\\s+(?:cascade|restrict))?(?:\\s+(?:with\\s*)?\\(\\s*force\\s*\\))?[\\s;]*$",
             Pattern.CASE_INSENSITIVE);
 
-    /** @throws UsageError if the text does not drop or truncate a named object */
+    /** @throws UsageError if the text is not a DROP, TRUNCATE, DELETE or UPDATE of a named object */
     public static UndoneStatement parse(String text) {
+        Matcher rows = OF_ROWS.matcher(text);
+        if (rows.lookingAt()) {
+            return ofRows(text, rows);
+        }
         Matcher beginning = BEGINNING.matcher(text);
         if (!beginning.lookingAt()) {
-            throw new UsageError("--before '" + text + "' does not drop or truncate a named object", EXPECTED);
+            throw new UsageError(
+                    "--before '" + text + "' is not a DROP, TRUNCATE, DELETE or UPDATE of a named object", EXPECTED);
         }
         String behind = text.substring(beginning.end());
         Matcher end = END.matcher(behind);
@@ -57,6 +81,35 @@ public record UndoneStatement(How how, WantedName wanted) {
         }
     }
 
+    private static UndoneStatement ofRows(String text, Matcher found) {
+        try {
+            return new UndoneStatement(
+                    found.group("delete") == null ? How.ROWS_UPDATED : How.ROWS_DELETED,
+                    WantedName.ofRelation(found.group("name"), null),
+                    found.group("only") == null ? WantedRows.Children.INCLUDED : WantedRows.Children.LEFT_OUT,
+                    Instant.MIN);
+        } catch (IllegalArgumentException refused) {
+            throw new UsageError("--before '" + text + "': " + refused.getMessage(), EXPECTED, refused);
+        }
+    }
+
+    /** Returns the same DELETE or UPDATE, for which only the WAL from a time on is searched. */
+    public UndoneStatement notBefore(Instant time) {
+        if (!how.isOfRows()) {
+            throw new UsageError(
+                    "--since goes only with --before 'delete from ...' or 'update ...'",
+                    "leave it out: the newest drop or truncation is taken");
+        }
+        return new UndoneStatement(how, wanted, children, time);
+    }
+
+    /** Returns what the statement does to single rows; empty for a DROP or a TRUNCATE. */
+    public Optional<RowChange.Kind> rows() {
+        return how.isOfRows()
+                ? Optional.of(how == How.ROWS_DELETED ? RowChange.Kind.DELETED : RowChange.Kind.UPDATED)
+                : Optional.empty();
+    }
+
     boolean isOf(RemovedObjects removed) {
         return removed.objects().stream().map(RemovedObject::how).anyMatch(how::equals);
     }
@@ -64,6 +117,12 @@ public record UndoneStatement(How how, WantedName wanted) {
     /** For messages: {@code drop of shop.orders}. */
     @Override
     public String toString() {
-        return (how == How.TRUNCATED ? "truncate " : "drop of ") + wanted;
+        return switch (how) {
+                    case TRUNCATED -> "truncate ";
+                    case DROPPED, DATABASE_DROPPED -> "drop of ";
+                    case ROWS_DELETED -> "delete from ";
+                    case ROWS_UPDATED -> "update of ";
+                }
+                + wanted;
     }
 }

@@ -45,13 +45,12 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
      *
      * @param spans one for each timeline that has WAL, ascending
      */
-    public static List<ArchivedPath> all(ArchivedLog log, List<LogSpan> spans) {
+    public static List<ArchivedPath> all(ArchivedLog log, Inventory inventory, List<LogSpan> spans) {
         WalSegmentSize size = log.segmentSize();
         TreeMap<TimelineId, LogSpan> archived = new TreeMap<>();
         spans.forEach(span -> archived.put(span.timeline(), span));
-        Set<TimelineId> abandoned = spans.size() < 2
-                ? Set.of()
-                : new Inventory(log.objects(), log.system()).marks().abandoned();
+        Set<TimelineId> abandoned =
+                spans.size() < 2 ? Set.of() : inventory.marks().abandoned();
         Map<TimelineId, WalSegmentName> taken = new HashMap<>();
         List<ArchivedPath> paths = new ArrayList<>();
         for (TimelineId timeline : archived.descendingKeySet().stream()

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,8 @@ public record LogEvent(
      */
     public static final Comparator<LogEvent> BY_TIME =
             Comparator.comparing(LogEvent::time).thenComparing(LogEvent::at).thenComparing(LogEvent::kind);
+
+    private static final int NAMES_SHOWN = 3;
 
     public enum Kind {
         COMMIT,
@@ -68,6 +71,24 @@ public record LogEvent(
                 xid == 0 ? null : xid,
                 kind == Kind.RESTORE_POINT ? names.get(0) : null,
                 kind.isLoss() ? names : null);
+    }
+
+    /** Says what happened: {@code dropped crm.shop.orders}. */
+    public String words() {
+        return switch (kind) {
+            case COMMIT -> "commit";
+            case RESTORE_POINT -> "restore point \"" + names.get(0) + '"';
+            case DROP -> "dropped " + firstNames();
+            case TRUNCATE -> "truncated " + firstNames();
+            case DROP_DATABASE -> "dropped database " + firstNames();
+        };
+    }
+
+    /** Returns the first names only, because a dropped schema can have very many tables. */
+    public String firstNames() {
+        int more = names.size() - NAMES_SHOWN;
+        return names.stream().limit(NAMES_SHOWN).collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more" : "");
     }
 
     LogEvent along(TimelineId timeline) {

@@ -5,7 +5,6 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.restore.time.TargetTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -37,15 +36,24 @@ public sealed interface LogQuery {
     }
 
     /**
-     * The result of a search. Both lists may be empty.
+     * The result of a search. All lists may be empty.
      *
      * @param notes sentences about WAL that was not searched
      */
-    record Found(List<LogEvent> events, List<WrittenTransaction> transactions, List<String> notes) {
+    record Found(
+            List<LogEvent> events,
+            List<WrittenTransaction> transactions,
+            List<TableChange> changes,
+            List<String> notes) {
         public Found {
             events = List.copyOf(events);
             transactions = List.copyOf(transactions);
+            changes = List.copyOf(changes);
             notes = List.copyOf(notes);
+        }
+
+        public Found(List<LogEvent> events, List<WrittenTransaction> transactions, List<String> notes) {
+            this(events, transactions, List.of(), notes);
         }
 
         public static Found of(List<LogEvent> events) {
@@ -57,7 +65,7 @@ public sealed interface LogQuery {
         }
 
         public boolean isNothing() {
-            return events.isEmpty() && transactions.isEmpty();
+            return events.isEmpty() && transactions.isEmpty() && changes.isEmpty();
         }
     }
 
@@ -125,6 +133,28 @@ public sealed interface LogQuery {
         }
     }
 
+    /** Searches for the transactions that changed the most rows of a table. Without a beginning, it searches the last day in the archive. */
+    record OfTable(WantedName table, TimeWindow window, int count) implements LogQuery {
+        @Override
+        public Found ask(LogSearch search, Scheduler cpu) {
+            TimeWindow searched = window.orLastDay(search.lastCommit().orElse(null));
+            Found found = search.changes(table, searched, count, cpu);
+            Instant oldest = search.reach().from();
+            if (searched.equals(window) || oldest == null || !oldest.isBefore(searched.from())) {
+                return found;
+            }
+            List<String> notes = new ArrayList<>(found.notes());
+            notes.add("Only changes from " + TargetTime.in(searched.from(), ZoneId.systemDefault())
+                    + " on were searched for: --from searches earlier WAL.");
+            return new Found(List.of(), List.of(), found.changes(), notes);
+        }
+
+        @Override
+        public String sought() {
+            return "committed change of " + table;
+        }
+    }
+
     record OfTransaction(long xid) implements LogQuery {
         @Override
         public Found ask(LogSearch search, Scheduler cpu) {
@@ -139,21 +169,11 @@ public sealed interface LogQuery {
 
     /** Searches for the transactions that wrote the most WAL. Without a beginning, it searches the last day in the archive. */
     record Biggest(TimeWindow window, int count) implements LogQuery {
-        private static final Duration DAY = Duration.ofDays(1);
 
         @Override
         public Found ask(LogSearch search, Scheduler cpu) {
-            return Found.ofTransactions(search.biggest(
-                    search.lastCommit()
-                            .filter(last -> window.from().equals(Instant.MIN))
-                            .map(this::lastDay)
-                            .orElse(window),
-                    count));
-        }
-
-        private TimeWindow lastDay(Instant lastCommit) {
-            Instant end = window.to().isBefore(lastCommit) ? window.to() : lastCommit;
-            return new TimeWindow(end.minus(DAY), window.to());
+            return Found.ofTransactions(
+                    search.biggest(window.orLastDay(search.lastCommit().orElse(null)), count));
         }
 
         @Override

@@ -13,11 +13,13 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.rows.RowSearch;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -51,7 +53,11 @@ public final class LogSearch {
     private final ArchivedLog log;
     private final List<ArchivedPath> paths;
 
-    private LogSearch(ArchivedLog log, List<ArchivedPath> paths) {
+    /** Only the searches that need names use it, and of those only one may run at a time. */
+    private final Inventory inventory;
+
+    private LogSearch(ArchivedLog log, Inventory inventory, List<ArchivedPath> paths) {
+        this.inventory = inventory;
         this.log = log;
         this.paths = List.copyOf(paths);
     }
@@ -79,12 +85,17 @@ public final class LogSearch {
     }
 
     static LogSearch of(ArchivedLog log) {
-        return new LogSearch(log, ArchivedPath.all(log, await(log.spans())));
+        return of(log, new Inventory(log.objects(), log.system()));
+    }
+
+    /** For a caller that has an inventory of the same system already. */
+    public static LogSearch of(ArchivedLog log, Inventory inventory) {
+        return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, await(log.spans())));
     }
 
     /** Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read them. */
     LogSearch ofInspected() {
-        return new LogSearch(log.ofInspected(), paths);
+        return new LogSearch(log.ofInspected(), inventory, paths);
     }
 
     /** Returns whether the search of {@link #ofInspected} has skipped segments. */
@@ -225,8 +236,29 @@ public final class LogSearch {
      * @param cpu runs the reading of relation names out of backups
      */
     List<LogEvent> losses(WantedName wanted, TimeWindow window, int most, Scheduler cpu) {
-        LossSearch search = new LossSearch(log, cpu);
+        LossSearch search = new LossSearch(log, inventory, cpu);
         return lastOf(most, path -> search.newestFirst(path, wanted, window).limit(most));
+    }
+
+    /**
+     * Returns the newest drops and truncations, ordered by time. WAL that has not been inspected yet is skipped.
+     *
+     * @param segments how many of the newest segments are searched
+     */
+    public List<LogEvent> newestLosses(int segments, int most) {
+        return ofInspected()
+                .losses(
+                        WantedName.ANY,
+                        new TimeWindow(sinceLast(segments), Instant.MAX),
+                        most,
+                        log.objects().cpu());
+    }
+
+    /** Returns the transactions that inserted, updated and deleted the most rows of a table: at most {@code most} of each kind. */
+    LogQuery.Found changes(WantedName table, TimeWindow window, int most, Scheduler cpu) {
+        TableSearch search = new TableSearch(table, window, most);
+        paths.forEach(path -> search.along(path, log, new RowSearch(log, inventory, path.spans(), cpu)));
+        return search.found(at -> paths.size() < 2 ? null : along(at));
     }
 
     /** Returns the newest events of all paths, ordered by time. */
@@ -279,7 +311,11 @@ public final class LogSearch {
     private Stream<WrittenTransaction> onAllPaths(Function<TransactionSearch, List<WrittenTransaction>> question) {
         Map<WalLocation, WrittenTransaction> all = new LinkedHashMap<>();
         for (ArchivedPath path : paths) {
-            question.apply(new TransactionSearch(log, path))
+            question.apply(new TransactionSearch(
+                            log,
+                            path,
+                            new RowSearch(
+                                    log, inventory, path.spans(), log.objects().cpu())))
                     .forEach(found ->
                             all.putIfAbsent(found.last(), paths.size() < 2 ? found : found.along(along(found.last()))));
         }

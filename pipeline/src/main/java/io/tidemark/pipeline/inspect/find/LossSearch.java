@@ -23,14 +23,16 @@ import reactor.core.scheduler.Scheduler;
 /** Finds what was dropped and truncated, and returns it as events. */
 final class LossSearch {
     private final ArchivedLog log;
+    private final Inventory inventory;
 
     private final DropSearch removals;
 
     /** @param cpu runs the reading of relation names out of backups */
-    LossSearch(ArchivedLog log, Scheduler cpu) {
+    LossSearch(ArchivedLog log, Inventory inventory, Scheduler cpu) {
+        this.inventory = inventory;
         this.log = log;
 
-        this.removals = new DropSearch(log, cpu);
+        this.removals = new DropSearch(log, inventory, cpu);
     }
 
     Stream<LogEvent> newestFirst(ArchivedPath path, WantedName wanted, TimeWindow window) {
@@ -46,12 +48,11 @@ final class LossSearch {
         Lsn begin = window.begin(log, path);
         return !begin.isValid()
                 ? Lsn.INVALID
-                : new Inventory(log.objects(), log.system())
-                        .keptBackups().stream()
-                                .filter(backup -> !backup.stop().lsn().isAfter(begin) && path.contains(backup))
-                                .map(Header::redo)
-                                .max(Comparator.naturalOrder())
-                                .orElse(Lsn.INVALID);
+                : inventory.keptBackups().stream()
+                        .filter(backup -> !backup.stop().lsn().isAfter(begin) && path.contains(backup))
+                        .map(Header::redo)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Lsn.INVALID);
     }
 
     /** If the commit of a DROP DATABASE is not archived, the last time in its segment stands in for it. */
@@ -93,6 +94,8 @@ final class LossSearch {
             case DROPPED -> LogEvent.Kind.DROP;
             case TRUNCATED -> LogEvent.Kind.TRUNCATE;
             case DATABASE_DROPPED -> LogEvent.Kind.DROP_DATABASE;
+            case ROWS_DELETED, ROWS_UPDATED ->
+                throw new IllegalArgumentException("a search for drops has found rows that were " + how);
         };
     }
 }

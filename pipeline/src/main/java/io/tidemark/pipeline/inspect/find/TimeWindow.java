@@ -7,7 +7,9 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** A period of time, including both ends. */
 public record TimeWindow(Instant from, Instant to) {
@@ -19,6 +21,14 @@ public record TimeWindow(Instant from, Instant to) {
         }
     }
 
+    /** Returns this period if it has a beginning, and otherwise its last day in the archive. */
+    TimeWindow orLastDay(@Nullable Instant lastCommit) {
+        if (lastCommit == null || !from.equals(Instant.MIN)) {
+            return this;
+        }
+        return new TimeWindow((to.isBefore(lastCommit) ? to : lastCommit).minus(Duration.ofDays(1)), to);
+    }
+
     public boolean contains(Instant time) {
         return !time.isBefore(from) && !time.isAfter(to);
     }
@@ -27,7 +37,7 @@ public record TimeWindow(Instant from, Instant to) {
      * Returns the end of the last segment whose transactions all ended before the period, or {@link Lsn#INVALID} if there is no such segment. The following
      * segments may contain no end of a transaction, but records of a long one that ended later.
      */
-    Lsn begin(ArchivedLog log, ArchivedPath path) {
+    public Lsn begin(ArchivedLog log, ArchivedPath path) {
         // The index answers for several segments together, and only some of them may match. So each segment is checked
         // again.
         return from.equals(Instant.MIN)

@@ -11,8 +11,13 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.log.TransactionEnd;
+import io.tidemark.pipeline.catalog.rows.RowSearch;
+import io.tidemark.pipeline.failure.ForeignObject;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction.Outcome;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,8 +57,10 @@ final class TransactionSearch {
     private final ArchivedLog log;
     private final WalSegmentSize size;
     private final ArchivedPath path;
+    private final RowSearch rows;
 
-    TransactionSearch(ArchivedLog log, ArchivedPath path) {
+    TransactionSearch(ArchivedLog log, ArchivedPath path, RowSearch rows) {
+        this.rows = rows;
         this.log = log;
         this.size = log.segmentSize();
         this.path = path;
@@ -211,15 +218,28 @@ final class TransactionSearch {
                         }));
                     }
                 });
+        Lsn first = sum.first == null ? end : sum.first;
+        RowSearch.Counted counted = counted(xids, first, end);
         return new WrittenTransaction(
                 xid,
                 outcome,
-                path.at(sum.first == null ? end : sum.first),
+                path.at(first),
                 path.at(end),
                 time,
                 sum.records,
                 sum.bytes,
                 subtransactions.size(),
-                null);
+                null,
+                counted.tables(),
+                counted.isComplete());
+    }
+
+    /** Damage in a backup, or in WAL that is needed only for names, must not hide the transaction. */
+    private RowSearch.Counted counted(TreeSet<Long> xids, Lsn first, Lsn last) {
+        try {
+            return rows.ofTransaction(xids, first, last);
+        } catch (IntegrityFailed | ForeignObject | KeysFailed | ObjectMissing unreadable) {
+            return new RowSearch.Counted(List.of(), /* isComplete= */ false);
+        }
     }
 }

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.inspect.find;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.catalog.rows.TableRows;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param records number of records; for very long transactions, some may not be counted
  * @param bytes size of these records, with page images
  * @param along the timeline that a restore must follow to include it; null if there is only one possible timeline
+ * @param tables the rows that it changed, the table with the most first
+ * @param rowsComplete false if rows were counted in only a part of its WAL
  */
 public record WrittenTransaction(
         long xid,
@@ -25,7 +29,13 @@ public record WrittenTransaction(
         long records,
         long bytes,
         int subtransactions,
-        @Nullable TimelineId along) {
+        @Nullable TimelineId along,
+        List<TableRows> tables,
+        boolean rowsComplete) {
+
+    public WrittenTransaction {
+        tables = List.copyOf(tables);
+    }
 
     public enum Outcome {
         COMMITTED,
@@ -35,7 +45,8 @@ public record WrittenTransaction(
     }
 
     WrittenTransaction along(TimelineId timeline) {
-        return new WrittenTransaction(xid, outcome, first, last, time, records, bytes, subtransactions, timeline);
+        return new WrittenTransaction(
+                xid, outcome, first, last, time, records, bytes, subtransactions, timeline, tables, rowsComplete);
     }
 
     /** A transaction as JSON shows it among events. */
@@ -49,7 +60,9 @@ public record WrittenTransaction(
             Lsn first,
             long records,
             long bytes,
-            int subtransactions) {}
+            int subtransactions,
+            List<TableRows.Shown> tables,
+            boolean rowsComplete) {}
 
     public Shown shown() {
         return new Shown(
@@ -62,6 +75,8 @@ public record WrittenTransaction(
                 first.lsn(),
                 records,
                 bytes,
-                subtransactions);
+                subtransactions,
+                tables.stream().map(TableRows::shown).toList(),
+                rowsComplete);
     }
 }

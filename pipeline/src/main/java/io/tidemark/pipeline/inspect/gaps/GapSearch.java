@@ -81,7 +81,7 @@ public final class GapSearch {
                 .flatMap(timeline -> holdings.segments().extent(timeline.timeline()).stream())
                 .toList();
         List<List<WalGap>> paths =
-                ArchivedPath.all(log, spans).stream().map(this::gaps).toList();
+                ArchivedPath.all(log, holdings, spans).stream().map(this::gaps).toList();
         Map<WalSegmentName, WalGap> all = new TreeMap<>();
         paths.forEach(gaps -> gaps.forEach(gap -> all.putIfAbsent(gap.first(), gap)));
         return new Report(

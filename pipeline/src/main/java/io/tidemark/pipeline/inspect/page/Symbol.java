@@ -19,11 +19,14 @@ record Symbol(String name, String path) {
     private static final Symbol WARNING = new Symbol("missing", "m0 -6l6.500 11.500h-13zm0 4v3.500m0 1.500v0.500");
     private static final Symbol COMMIT = new Symbol("commit", "m-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0");
 
+    private static final Symbol CROSS = new Symbol("drop", "m-4.500 -4.500l9 9m0 -9l-9 9");
+
     static Symbol of(Kind kind) {
         return switch (kind) {
             case GAP -> WARNING;
             case BACKUP -> BACKUP;
             case RESTORE_POINT -> FLAG;
+            case DROP -> CROSS;
             case KEY_ROTATION -> KEY;
             case LAST_COMMIT, RESTORABLE -> COMMIT;
         };

@@ -35,6 +35,7 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
         GAP("gap"),
         BACKUP("backup"),
         RESTORE_POINT("restore point"),
+        DROP("drop"),
         KEY_ROTATION("key rotation"),
         LAST_COMMIT("last commit");
 
@@ -90,6 +91,14 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
                         "key rotation",
                         "to principal key " + key.key() + " of " + key.provider() + ", node " + key.node(),
                         "")));
+        lane.drops()
+                .forEach(drop -> rows.add(new LaneRow(
+                        drop.time(),
+                        null,
+                        Kind.DROP,
+                        drop.words(),
+                        drop.words(),
+                        lane.isRestorable(drop.time()) ? lines.before(lane, drop) : "")));
         Instant commit = lane.lastCommit();
         if (commit != null) {
             rows.add(new LaneRow(commit, null, Kind.LAST_COMMIT, "last commit", "archived last on this timeline", ""));

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.inspect.find.LogEvent;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,7 @@ public record RecoveryMap(
      * @param lastCommit the last archived commit; null if there is none
      * @param spans the periods that can be restored, ascending
      * @param gaps missing or damaged WAL, ascending
+     * @param drops what was dropped or truncated, ascending
      */
     public record Lane(
             SystemIdentifier system,
@@ -58,8 +60,37 @@ public record RecoveryMap(
             List<Gap> gaps,
             List<Backup> backups,
             List<RestorePoint> restorePoints,
-            List<KeyRotation> keyRotations) {
+            List<KeyRotation> keyRotations,
+            List<LogEvent> drops) {
+
+        /** Without drops. */
+        public Lane(
+                SystemIdentifier system,
+                TimelineId timeline,
+                @Nullable Fork fork,
+                @Nullable Instant from,
+                @Nullable Instant lastCommit,
+                List<Span> spans,
+                List<Gap> gaps,
+                List<Backup> backups,
+                List<RestorePoint> restorePoints,
+                List<KeyRotation> keyRotations) {
+            this(
+                    system,
+                    timeline,
+                    fork,
+                    from,
+                    lastCommit,
+                    spans,
+                    gaps,
+                    backups,
+                    restorePoints,
+                    keyRotations,
+                    List.of());
+        }
+
         public Lane {
+            drops = List.copyOf(drops);
             spans = List.copyOf(spans);
             gaps = List.copyOf(gaps);
             backups = List.copyOf(backups);
@@ -68,7 +99,13 @@ public record RecoveryMap(
         }
 
         Lane with(List<KeyRotation> rotations) {
-            return new Lane(system, timeline, fork, from, lastCommit, spans, gaps, backups, restorePoints, rotations);
+            return new Lane(
+                    system, timeline, fork, from, lastCommit, spans, gaps, backups, restorePoints, rotations, drops);
+        }
+
+        Lane withDrops(List<LogEvent> found) {
+            return new Lane(
+                    system, timeline, fork, from, lastCommit, spans, gaps, backups, restorePoints, keyRotations, found);
         }
 
         public boolean isRestorable(Instant moment) {
@@ -83,7 +120,8 @@ public record RecoveryMap(
                             gaps.stream().flatMap(gap -> Stream.of(gap.from(), gap.until())),
                             backups.stream().map(Backup::end),
                             restorePoints.stream().map(RestorePoint::at),
-                            keyRotations.stream().map(KeyRotation::at))
+                            keyRotations.stream().map(KeyRotation::at),
+                            drops.stream().map(LogEvent::time))
                     .flatMap(all -> all);
         }
     }

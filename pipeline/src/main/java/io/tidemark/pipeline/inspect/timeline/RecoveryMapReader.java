@@ -60,11 +60,12 @@ public final class RecoveryMapReader {
         List<String> doubts = new ArrayList<>();
         for (Inventory system : read.getT1().systems()) {
             WalSegmentSize size = system.segmentSize();
-            lanes.addAll(KeyRotations.into(
+            List<Lane> own = KeyRotations.into(
                     size == null
                             ? withoutWal(system, doubts)
                             : new SystemReader(repository, system, size, doubts).lanes(searched),
-                    read.getT2()));
+                    read.getT2());
+            lanes.addAll(Drops.into(own, repository, system, searched, doubts));
         }
         Instant at = clock.instant();
         Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.inspect.timeline;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.RestorePoint;
@@ -71,6 +72,11 @@ public record RestoreLines(String command, RecoveryMap map) {
                 .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.FORMAT);
         String target = unique && plain ? " --name " + ShellWord.of(point.name()) : " --lsn " + point.lsn();
         return begin() + target + end(lane, along(lane, point.at()));
+    }
+
+    /** Returns the command that restores to the last moment before a drop. */
+    String before(Lane lane, LogEvent drop) {
+        return begin() + " --lsn " + drop.at().lsn() + " --exclusive" + end(lane, along(lane, drop.time()));
     }
 
     private String begin() {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.names.BackupNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -20,6 +21,7 @@ import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import io.tidemark.pipeline.restore.time.TargetTime;
+import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -35,10 +37,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,19 +301,9 @@ public final class OldWalCheck {
         if (!wal.unreadable().isEmpty() || !wal.timelines().isEmpty()) {
             what = "may drop something";
         }
-        List<Map.Entry<WalSegmentName, Path>> segments =
-                List.copyOf(wal.segments().entrySet());
-        for (int i = 0; i < segments.size(); i++) {
+        for (WalSegmentName segment : wal.segments().keySet()) {
             LogInspector inspector = new LogInspector();
-            WalSegmentName segment = segments.get(i).getKey();
-            List<Path> withNext = segments.subList(i, Math.min(i + 2, segments.size())).stream()
-                    .map(Map.Entry::getValue)
-                    .toList();
-            try {
-                wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), inspector::accept);
-            } catch (IOException e) {
-                throw unreadable(e);
-            }
+            readWithNext(wal, segment, inspector::accept);
             LogFacts facts = inspector.facts(List.of());
             if (!facts.removals().isEmpty()) {
                 LogFacts.Removal last = facts.removals().get(facts.removals().size() - 1);
@@ -324,6 +319,48 @@ public final class OldWalCheck {
                     "--before has searched the archive, but the old cluster has later WAL, which " + what,
                     "start the old server and shut it down again, so that it archives this WAL; or give --xid with --exclusive. "
                             + OldCluster.Consent.WITHOUT_OLD_WAL + " takes what the archive shows");
+        }
+    }
+
+    /**
+     * Fails if the old cluster has WAL that a search of the archive for a DELETE or an UPDATE should have seen. Blocks.
+     *
+     * @param found the position that the search has found
+     * @throws RefusedForSafety if that WAL changes rows of any table of the database in this way, or may do so
+     */
+    public static void requireNoLaterRows(UnarchivedWal wal, RowChange.Kind kind, long database, Lsn found) {
+        AtomicBoolean changes = new AtomicBoolean(
+                !wal.unreadable().isEmpty() || !wal.timelines().isEmpty());
+        for (WalSegmentName segment : wal.segments().keySet()) {
+            readWithNext(wal, segment, record -> {
+                RowChange change = RowChange.of(record);
+                if (change != null
+                        && change.kind() == kind
+                        && change.file().database() == database
+                        && change.file().relation() >= BackupNames.FIRST_OF_USERS) {
+                    changes.set(true);
+                }
+            });
+        }
+        if (changes.get()) {
+            throw new RefusedForSafety(
+                    "--before has searched the archive, but the old cluster has later WAL, in which rows of that table may be "
+                            + kind.name().toLowerCase(Locale.ROOT),
+                    "start the old server and shut it down again, so that it archives this WAL; or take what was found: --lsn "
+                            + found + " --exclusive instead of --before");
+        }
+    }
+
+    private static void readWithNext(UnarchivedWal wal, WalSegmentName segment, Consumer<WalRecord> records) {
+        List<Path> withNext = wal.segments().entrySet().stream()
+                .dropWhile(one -> !one.getKey().equals(segment))
+                .limit(2)
+                .map(Map.Entry::getValue)
+                .toList();
+        try {
+            wal.reader().read(segment, withNext, TimelineHistory.assumed(segment.timeline()), records);
+        } catch (IOException e) {
+            throw unreadable(e);
         }
     }
 }

@@ -54,6 +54,17 @@ public final class CatalogChanges {
         return record.resourceManager().equals(RmgrId.HEAP) ? row(record, parts.get(0)) : entry(record, parts);
     }
 
+    /** Returns the columns of the one row that a record inserts; empty for other records, and for one without block bytes. */
+    public static Optional<ByteBuffer> insertedRow(WalRecord record) {
+        ByteBuffer main = record.mainData().slice().order(ByteOrder.LITTLE_ENDIAN);
+        if (!record.resourceManager().equals(RmgrId.HEAP)
+                || (record.operation() & OPERATIONS) != INSERT
+                || main.limit() < 2) {
+            return Optional.empty();
+        }
+        return parts(record).stream().findFirst().flatMap(part -> columns(part, main.getShort(0) & 0xffff));
+    }
+
     private Optional<CatalogChange> row(WalRecord record, Part part) {
         NamingCatalog catalog =
                 NamingCatalog.ofTable(part.block().relation().relation()).orElse(null);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param transactions the transactions that wrote the most
  * @param damage positions of records with a wrong length or CRC-32C; replay ends there
  * @param cut the parts that are incomplete, because there was too much, or because a record continues in the next segment
+ * @param changed the files in which rows were inserted, updated or deleted
  */
 public record LogFacts(
         long records,
@@ -43,7 +44,8 @@ public record LogFacts(
         List<Named> names,
         List<Transaction> transactions,
         List<Lsn> damage,
-        Set<Part> cut) {
+        Set<Part> cut,
+        ChangedFiles changed) {
 
     /**
      * The version of the inspection, increased with each change of its results. Results of older versions are not used; the
@@ -52,8 +54,21 @@ public record LogFacts(
     public static final int INSPECTOR = 2;
 
     public static final LogFacts NONE = new LogFacts(
-            0, null, null, null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
-            List.of(), Set.of());
+            0,
+            null,
+            null,
+            null,
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Set.of(),
+            ChangedFiles.NONE);
 
     /** How many of the largest transactions are kept. */
     static final int MOST_TRANSACTIONS = 8;
@@ -230,7 +245,8 @@ public record LogFacts(
                         .collect(Collectors.toMap(Transaction::xid, one -> one, Transaction::and))
                         .values()),
                 joined(damage, next.damage, most, Part.DAMAGE, less),
-                less);
+                less,
+                changed.and(next.changed, most));
     }
 
     /**
@@ -264,7 +280,8 @@ public record LogFacts(
                         names,
                         transactions,
                         damage,
-                        less),
+                        less,
+                        changed),
                 most);
     }
 
@@ -289,7 +306,8 @@ public record LogFacts(
                 names,
                 transactions,
                 damage,
-                less);
+                less,
+                changed);
     }
 
     /** Returns the transactions that wrote the most, the largest first. */

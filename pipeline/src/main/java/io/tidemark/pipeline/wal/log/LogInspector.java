@@ -3,6 +3,7 @@ package io.tidemark.pipeline.wal.log;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.SelectiveReading;
 import io.tidemark.pipeline.wal.WalRecord;
@@ -47,6 +48,7 @@ public final class LogInspector implements SelectiveReading {
     private final List<LogFacts.Named> names = new ArrayList<>();
     private final Function<WalRecord, Optional<CatalogChange>> catalogs;
     private final LargestTransactions transactions = new LargestTransactions();
+    private final ChangedFiles.Collected changed = new ChangedFiles.Collected(MOST);
     private final Map<Long, List<Long>> locks = new HashMap<>();
     private final Set<Part> cut = EnumSet.noneOf(Part.class);
     private long records;
@@ -79,7 +81,16 @@ public final class LogInspector implements SelectiveReading {
     public Wanted wants(int resourceManager, int operation) {
         switched |= resourceManager == RmgrId.XLOG.number() && operation == SWITCH;
         Wanted wanted = RecordsWithFacts.wanted(resourceManager, operation);
-        return wanted == Wanted.NAMES && cut.contains(Part.NAMES) ? Wanted.NOTHING : wanted;
+        return wanted == Wanted.NAMES
+                        && cut.contains(Part.NAMES)
+                        && RowChange.Kind.of(resourceManager, operation) == null
+                ? Wanted.NOTHING
+                : wanted;
+    }
+
+    @Override
+    public void changesRows(RowChange.Kind kind, int file) {
+        changed.add(kind, file);
     }
 
     @Override
@@ -99,8 +110,10 @@ public final class LogInspector implements SelectiveReading {
     @Override
     public void accept(WalRecord record) {
         Lsn lsn = record.start().lsn();
-        catalogs.apply(record)
-                .ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
+        if (!cut.contains(Part.NAMES)) {
+            catalogs.apply(record)
+                    .ifPresent(change -> add(names, new LogFacts.Named(lsn, record.xid(), change), Part.NAMES));
+        }
         MainData data = MainData.of(record);
         if (data instanceof XactData.Commit commit) {
             commit(record, commit.completion());
@@ -142,7 +155,8 @@ public final class LogInspector implements SelectiveReading {
                 names,
                 transactions.largest(),
                 damage,
-                cut);
+                cut,
+                changed.result());
     }
 
     private void log(Lsn lsn, XlogData data) {

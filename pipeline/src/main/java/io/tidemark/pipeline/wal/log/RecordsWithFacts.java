@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.wal.log;
 
+import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.SelectiveReading.Wanted;
 import io.tidemark.pipeline.wal.log.LogFacts.Part;
 import java.util.Set;
@@ -15,6 +16,7 @@ final class RecordsWithFacts {
     private static final int DATABASE = 4;
     private static final int TABLESPACE = 5;
     private static final int STANDBY = 8;
+    private static final int HEAP2 = 9;
     private static final int HEAP = 10;
     private static final int BTREE = 11;
 
@@ -39,6 +41,8 @@ final class RecordsWithFacts {
     static Wanted wanted(int resourceManager, int operation) {
         return switch (resourceManager) {
             case HEAP, BTREE -> Wanted.NAMES;
+            // Of an insert of many rows only the file is needed, which is read before a record is dropped.
+            case HEAP2 -> RowChange.Kind.of(resourceManager, operation) == null ? Wanted.NOTHING : Wanted.NAMES;
             // These records say which relations a transaction has locked.
             case STANDBY -> operation == 0x00 ? Wanted.ALL : Wanted.NOTHING;
             default -> parts(resourceManager, operation) == NONE ? Wanted.NOTHING : Wanted.ALL;

@@ -27,6 +27,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
 import java.io.ByteArrayOutputStream;
@@ -195,7 +196,8 @@ final class RandomRepository implements AutoCloseable {
                 List.of(),
                 List.of(),
                 random.nextInt(30) == 0 ? List.of(commit) : List.of(),
-                Set.of());
+                Set.of(),
+                ChangedFiles.UNKNOWN);
         put(
                 name,
                 Facts.WAL,

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogRow;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.heap.RelationKind;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.Collections;
@@ -59,7 +60,8 @@ final class FactsJsonTest {
                                 new CatalogChange(NamingCatalog.DATABASE, 0, new CatalogRow(16500, "crm", null)))),
                 List.of(new LogFacts.Transaction(745, 100, 1 << 20)),
                 List.of(LSN),
-                EnumSet.of(LogFacts.Part.NAMES, LogFacts.Part.DATABASE_REMOVALS));
+                EnumSet.of(LogFacts.Part.NAMES, LogFacts.Part.DATABASE_REMOVALS),
+                ChangedFiles.UNKNOWN);
     }
 
     @Test
@@ -121,7 +123,8 @@ final class FactsJsonTest {
                 some.names(),
                 some.transactions(),
                 some.damage(),
-                Set.of());
+                Set.of(),
+                ChangedFiles.UNKNOWN);
 
         Facts facts = LogFactsField.into(
                 Facts.of(Facts.WAL, new ContentDigest("0".repeat(64), 1), Instant.EPOCH, "test"), much);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +69,8 @@ final class GroupLogTest {
                             List.of(),
                             List.of(),
                             List.of(),
-                            Set.of())));
+                            Set.of(),
+                            ChangedFiles.UNKNOWN)));
         }
         return runs;
     }

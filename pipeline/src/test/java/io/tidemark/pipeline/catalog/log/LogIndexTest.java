@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.RecordingStore;
@@ -117,7 +118,8 @@ final class LogIndexTest {
                             List.of(),
                             List.of(),
                             List.of(),
-                            Set.of()));
+                            Set.of(),
+                            ChangedFiles.UNKNOWN));
         }
     }
 

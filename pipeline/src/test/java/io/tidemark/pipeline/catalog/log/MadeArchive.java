@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
@@ -94,6 +96,20 @@ public final class MadeArchive implements AutoCloseable {
     /** Stores an empty segment with the given facts. Its content must not be read. */
     public void putFacts(WalSegmentName segment, LogFacts found) {
         put(segment, new byte[0], facts -> LogFactsField.into(facts, found));
+    }
+
+    /** Stores WAL with the metadata that archive-push finds, after a change to it. */
+    public void putInspected(MadeWal wal, UnaryOperator<LogFacts> change) {
+        byte[] all = wal.wholeSegments();
+        try (MadeArchive other = new MadeArchive()) {
+            other.put(wal, TimelineId.FIRST);
+            for (int at = 0; at < all.length; at += SIZE.bytes()) {
+                WalSegmentName segment =
+                        WalSegmentName.of(TimelineId.FIRST, wal.start().plus(at), SIZE);
+                LogFacts found = change.apply(await(other.log().of(segment)).facts());
+                put(segment, Arrays.copyOfRange(all, at, at + SIZE.bytes()), facts -> LogFactsField.into(facts, found));
+            }
+        }
     }
 
     private void put(WalSegmentName segment, byte[] content, UnaryOperator<Facts> more) {

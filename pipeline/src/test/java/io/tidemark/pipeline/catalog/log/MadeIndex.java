@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,7 +114,8 @@ public final class MadeIndex {
                 List.of(),
                 largest,
                 List.of(),
-                Set.of());
+                Set.of(),
+                ChangedFiles.UNKNOWN);
     }
 
     /** Stores a real segment, full to its end. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
@@ -139,7 +140,7 @@ final class DropSearchTest {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
-        return new DropSearch(archive.log(), archive.cpu())
+        return new DropSearch(archive.log(), new Inventory(archive.objects(), MadeArchive.SYSTEM), archive.cpu())
                 .newestFirst(await(archive.log().spans()), wanted)
                 .toList();
     }

@@ -158,8 +158,9 @@ final class RestoreOptionsTest {
 
     @Test
     void before_allowsNoOtherTarget_andPromotes() {
-        assertThat(asked("--before", "DROP TABLE shop.orders;").before()).hasToString("drop of shop.orders");
-        assertThat(asked().before()).isNull();
+        assertThat(asked("--before", "DROP TABLE shop.orders;").before(new TimeReader(Clock.systemUTC())))
+                .hasToString("drop of shop.orders");
+        assertThat(asked().before(new TimeReader(Clock.systemUTC()))).isNull();
         for (List<String> other : List.of(
                 List.of("--time", "2026-11-22 15:00:00Z"),
                 List.of("--latest"),

@@ -170,7 +170,9 @@ final class WalFindTextTest {
                 7,
                 1 << 20,
                 2,
-                null);
+                null,
+                List.of(),
+                /* rowsComplete= */ true);
         LogSearch.Reach reach = new LogSearch.Reach(new SystemIdentifier(7), NOON, NOON, new TreeMap<>());
         return new WalFindText(
                 new WalQueryOperation.Searched("paris", reach, LogQuery.Found.ofTransactions(List.of(one))),

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
+import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.RowChange;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -69,12 +72,82 @@ final class TurningPointSearchTest {
         }
     }
 
+    @Test
+    void onlyDelete_isTaken_withoutAQuestion() {
+        names.rows(710, 5, 16400, RowChange.Kind.UPDATED, 5);
+        wal.commit(710, NOON);
+        names.rows(711, 5, 16400, RowChange.Kind.DELETED, 40);
+        Lsn commit = wal.commit(711, NOON.plusSeconds(1));
+        wal.commit(712, NOON.plusSeconds(2));
+
+        TurningPoint found = find("DELETE FROM orders WHERE id > 0;");
+
+        assertThat(found.position()).isEqualTo(commit);
+        assertThat(Candidates.rows(found.removed())).isEqualTo(40);
+        assertThat(found.removed().databaseName()).isEqualTo("crm");
+        assertThat(found.later()).isEqualTo(1);
+    }
+
+    @Test
+    void severalDeletes_areNeverGuessed_andTheLargestAndTheNewestAreOffered() {
+        names.rows(710, 5, 16400, RowChange.Kind.DELETED, 400);
+        Lsn accident = wal.commit(710, NOON);
+        for (int xid = 711; xid <= 730; xid++) {
+            names.rows(xid, 5, 16400, RowChange.Kind.DELETED, 731 - xid);
+            wal.commit(xid, NOON.plusSeconds(xid - 710));
+        }
+        UndoneStatement statement = UndoneStatement.parse("delete from orders");
+
+        assertThatThrownBy(() -> find(statement, Candidates.Choice.NOBODY))
+                .hasMessageContaining("21 transactions fit")
+                .extracting(ErrorText::of)
+                .asString()
+                .contains("--lsn " + accident + " --exclusive");
+        assertThat(find(statement, candidates -> {
+                            assertThat(candidates.listed())
+                                    .extracting(RemovedObjects::xid)
+                                    .hasSize(11)
+                                    .startsWith(730L, 719L)
+                                    .endsWith(710L);
+                            return candidates.listed().get(10);
+                        })
+                        .position())
+                .isEqualTo(accident);
+        assertThat(find(statement.notBefore(NOON.plusSeconds(20)), Candidates.Choice.NOBODY)
+                        .removed()
+                        .xid())
+                .isEqualTo(730);
+    }
+
+    @Test
+    void onlyDelete_isNotTaken_whileAnotherOneHasNoEnd() {
+        names.rows(710, 5, 16400, RowChange.Kind.DELETED, 1);
+        wal.commit(710, NOON);
+        names.rows(711, 5, 16400, RowChange.Kind.DELETED, 400);
+
+        assertThatThrownBy(() -> find("delete from orders"))
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("there may be more: transaction 711");
+        assertThatThrownBy(() -> find("update orders"))
+                .extracting(ErrorText::of)
+                .asString()
+                .contains("no committed update of public.orders", "pg_switch_wal");
+        assertThatThrownBy(() -> find("update order"))
+                .extracting(ErrorText::of)
+                .asString()
+                .contains("no table of that name");
+    }
+
     private TurningPoint find(String statement) {
+        return find(UndoneStatement.parse(statement), Candidates.Choice.NOBODY);
+    }
+
+    private TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
         if (archive.store().names().isEmpty()) {
             archive.put(wal, TimelineId.FIRST);
         }
         return TurningPointSearch.of("paris", archive.log(), await(archive.log().spans()), null, archive.cpu())
-                .map(search -> search.find(UndoneStatement.parse(statement)))
+                .map(search -> search.find(statement, choice))
                 .orElseThrow();
     }
 }

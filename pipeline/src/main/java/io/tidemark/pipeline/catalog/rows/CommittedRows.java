@@ -1,0 +1,26 @@
+package io.tidemark.pipeline.catalog.rows;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.wal.RowChange;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The rows that a committed transaction has changed, together with those of its subtransactions that were not rolled back.
+ *
+ * @param segment the segment in which the commit record begins
+ * @param lsn start of the commit record
+ * @param tables those that were searched for, the one with the most rows first
+ */
+public record CommittedRows(WalSegmentName segment, Lsn lsn, long xid, Instant time, List<TableRows> tables) {
+
+    public CommittedRows {
+        tables = List.copyOf(tables);
+    }
+
+    /** Returns the sum of all tables. */
+    public long of(RowChange.Kind kind) {
+        return tables.stream().mapToLong(table -> table.of(kind)).sum();
+    }
+}

@@ -1,0 +1,29 @@
+package io.tidemark.pipeline.catalog.rows;
+
+import io.tidemark.pipeline.catalog.names.TableNames;
+import io.tidemark.pipeline.wal.RowChange;
+import java.util.Comparator;
+
+/** How many rows of one table a transaction has changed. A row that moves to another partition counts as updated in the one that it leaves. */
+public record TableRows(TableNames.Table table, long inserted, long updated, long deleted) {
+
+    /** The table with the most changed rows comes first. */
+    static final Comparator<TableRows> LARGEST_FIRST = Comparator.comparingLong(
+                    (TableRows one) -> -(one.inserted + one.updated + one.deleted))
+            .thenComparing(one -> one.table.toString());
+
+    public long of(RowChange.Kind kind) {
+        return switch (kind) {
+            case INSERTED -> inserted;
+            case UPDATED -> updated;
+            case DELETED -> deleted;
+        };
+    }
+
+    /** The same as JSON shows it. */
+    public record Shown(String table, long inserted, long updated, long deleted) {}
+
+    public Shown shown() {
+        return new Shown(table.toString(), inserted, updated, deleted);
+    }
+}

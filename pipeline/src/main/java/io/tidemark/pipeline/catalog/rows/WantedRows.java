@@ -1,0 +1,31 @@
+package io.tidemark.pipeline.catalog.rows;
+
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.wal.RowChange;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
+import java.util.Set;
+
+/**
+ * The changes that a person searches for.
+ *
+ * @param kinds other changes are not counted
+ */
+public record WantedRows(WantedName table, Children children, Set<RowChange.Kind> kinds) {
+
+    /** Whether the partitions of the table count, and the tables that inherit from it. */
+    public enum Children {
+        INCLUDED,
+        /** As with the word ONLY in SQL. */
+        LEFT_OUT
+    }
+
+    public WantedRows {
+        kinds = Set.copyOf(kinds);
+    }
+
+    /** Returns whether a segment may have such a change in one of these files. A move between partitions is logged as a delete. */
+    boolean mayBeIn(ChangedFiles changed, Set<Long> files) {
+        return kinds.stream().anyMatch(kind -> changed.mayChange(kind, files))
+                || (kinds.contains(RowChange.Kind.UPDATED) && changed.mayChange(RowChange.Kind.DELETED, files));
+    }
+}

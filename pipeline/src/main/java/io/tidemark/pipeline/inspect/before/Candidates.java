@@ -1,0 +1,75 @@
+package io.tidemark.pipeline.inspect.before;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.names.RemovedObject;
+import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transactions that may be the DELETE or the UPDATE that a user wants to undo. The WAL does not contain statements, so only a person can
+ * tell the accident from the application's own work.
+ *
+ * @param listed the largest ones and the newest one, the newest first; never empty
+ * @param count how many there are in all
+ * @param doubts why the WAL may not show all of them, each as the end of a sentence
+ * @param timeline that a restore must name to reach them; null if there is no choice
+ */
+public record Candidates(
+        UndoneStatement statement,
+        List<RemovedObjects> listed,
+        long count,
+        List<String> doubts,
+        @Nullable TimelineId timeline) {
+
+    /** Decides between candidates. */
+    @FunctionalInterface
+    public interface Choice {
+
+        /** For a command that cannot ask. */
+        Choice NOBODY = candidates -> {
+            throw candidates.undecided();
+        };
+
+        /** Returns one of the listed transactions, or throws. */
+        RemovedObjects of(Candidates candidates);
+    }
+
+    public Candidates {
+        listed = List.copyOf(listed);
+        doubts = List.copyOf(doubts);
+    }
+
+    /** Returns whether there is exactly one, and nothing was hidden from the search. */
+    boolean isCertain() {
+        return count == 1 && doubts.isEmpty();
+    }
+
+    /** Returns how many rows a transaction has deleted or updated. */
+    public static long rows(RemovedObjects transaction) {
+        return transaction.objects().stream().mapToLong(RemovedObject::rows).sum();
+    }
+
+    /** Returns the options that restore to the moment before a transaction. */
+    public String options(RemovedObjects transaction) {
+        return "--lsn " + transaction.lsn() + " --exclusive"
+                + (timeline == null ? "" : " --timeline " + timeline.number());
+    }
+
+    /** Returns the refusal for the case that nobody chooses. */
+    public RefusedForSafety undecided() {
+        RemovedObjects largest =
+                listed.stream().max(Comparator.comparingLong(Candidates::rows)).orElseThrow();
+        return new RefusedForSafety(
+                "nothing was restored: " + (count == 1 ? "one transaction fits" : count + " transactions fit") + " the "
+                        + statement
+                        + (doubts.isEmpty()
+                                ? ", and the WAL does not say which one is meant"
+                                : ", and there may be more: " + doubts.get(0)),
+                "run it at a terminal, without --yes, to choose one; or give its position instead of --before. The largest is transaction "
+                        + largest.xid() + " with " + rows(largest) + (rows(largest) == 1 ? " row: " : " rows: ")
+                        + options(largest));
+    }
+}
