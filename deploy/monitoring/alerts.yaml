@@ -144,6 +144,37 @@ groups:
             `tidemark info` names the missing segments. `tidemark copy --to {{ $labels.repository }}` brings them if another repository has them;
             otherwise run `tidemark backup` now, so that newer moments can be restored again.
 
+      - alert: TidemarkRehearsalFailed
+        expr: tidemark_rehearsal_success == 0
+        for: 15m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The last rehearsal of a restore of {{ $labels.cluster }} from {{ $labels.repository }} has failed"
+          description: >-
+            The restore did not reach its target, or the copy did not pass its checks. A real restore may fail in the same way.
+          action: >-
+            `tidemark info` says why. `tidemark rehearse --repository {{ $labels.repository }} --keep` tries again and keeps the copy with its
+            log. A rehearsal that passes ends this alert.
+
+      # With a schedule, it fires when a whole turn was missed. Without one, it fires 35 days after the last rehearsal, if there ever was one.
+      - alert: TidemarkRehearsalOld
+        expr: >-
+          max by (cluster, instance) (tidemark_rehearsal_last_timestamp_seconds)
+            < on(cluster, instance) tidemark_job_expected_since_timestamp_seconds{command="rehearse"}
+          or (time() - max by (cluster, instance) (tidemark_rehearsal_last_timestamp_seconds) > 3024000
+            unless on(cluster) tidemark_job_running{command="rehearse"})
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: "No restore of {{ $labels.cluster }} has been rehearsed for too long"
+          description: >-
+            Nothing shows that the present backups give a server that works.
+          action: >-
+            Run `tidemark rehearse`. `tidemark daemon status` says why the scheduled one did not run; the service's log says if it could
+            record nothing.
+
       - alert: TidemarkRecoverableOld
         expr: >-
           time() - tidemark_recoverable_until_timestamp_seconds > 3600

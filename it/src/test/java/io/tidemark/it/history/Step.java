@@ -29,6 +29,7 @@ enum Step {
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),
+    REHEARSE(2, history -> true, RehearsalStep::run),
     RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
     LOSE_DATA_DISK(3, Restores::mayLoseDataDisk, history -> new Restores(history).afterLostDataDisk());
 

@@ -188,6 +188,7 @@ final class AbsenceProof {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    REHEARSAL,
                     HOLD_CHANGE,
                     TIMELINE_MARK,
                     EXPIRED_WAL,

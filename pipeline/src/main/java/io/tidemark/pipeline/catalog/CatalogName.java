@@ -63,6 +63,7 @@ public sealed interface CatalogName {
         HOLD_CHANGE,
         TIMELINE_MARK,
         EXPIRED_WAL,
+        REHEARSAL,
         INDEX
     }
 

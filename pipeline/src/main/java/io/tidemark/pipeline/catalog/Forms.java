@@ -58,6 +58,7 @@ final class Forms {
                     TOMBSTONE,
                     TOMBSTONE_DECISION,
                     HOLD,
+                    REHEARSAL,
                     HOLD_CHANGE,
                     TIMELINE_MARK,
                     EXPIRED_WAL,

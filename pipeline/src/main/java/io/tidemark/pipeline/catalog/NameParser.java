@@ -43,6 +43,9 @@ final class NameParser {
         if (name.startsWith("index/")) {
             return Optional.of(new CatalogName.Index(name.substring("index/".length())));
         }
+        if (name.startsWith(RehearsalName.PREFIX)) {
+            return Optional.of(new RehearsalName(name.substring(RehearsalName.PREFIX.length())));
+        }
         String[] parts = name.split("/", -1);
         if (parts.length == 2 && parts[0].equals("keys")) {
             Matcher generation = GENERATION.matcher(parts[1]);

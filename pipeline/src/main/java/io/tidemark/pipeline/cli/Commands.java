@@ -21,6 +21,8 @@ import io.tidemark.pipeline.cli.repository.CopyCommand;
 import io.tidemark.pipeline.cli.repository.ExpireCommand;
 import io.tidemark.pipeline.cli.repository.InitCommand;
 import io.tidemark.pipeline.cli.repository.RepairCommand;
+import io.tidemark.pipeline.cli.restore.ExtractCommand;
+import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
 import io.tidemark.pipeline.cli.tde.TdeCommand;
 import io.tidemark.pipeline.cli.wal.WalCommand;
@@ -40,7 +42,7 @@ import picocli.CommandLine.ParseResult;
  */
 public final class Commands {
     /** Commands that are planned, but not in this version. */
-    private static final Set<String> PLANNED = Set.of("receive", "verify", "rehearse");
+    private static final Set<String> PLANNED = Set.of("receive", "verify");
 
     private Commands() {}
 
@@ -54,8 +56,13 @@ public final class Commands {
                 List.of(new ArchivePushCommand(), new ArchiveGetCommand(), new DaemonCommand()));
         groups.put(
                 "Back up and restore",
-                List.of(new BackupCommand(), new RestoreCommand(), new InfoCommand(), new TimelineCommand()));
-        groups.put("Check", List.of(new CheckCommand()));
+                List.of(
+                        new BackupCommand(),
+                        new RestoreCommand(),
+                        new ExtractCommand(),
+                        new InfoCommand(),
+                        new TimelineCommand()));
+        groups.put("Check", List.of(new CheckCommand(), new RehearseCommand()));
         groups.put(
                 "Maintain repositories",
                 List.of(new ExpireCommand(), new WalCommand(), new CopyCommand(), new RepairCommand()));

@@ -24,7 +24,8 @@ public record ClusterSettings(
         TdeSettings tde,
         ZoneId zone,
         ScheduleRules schedule,
-        RetentionRules retention) {
+        RetentionRules retention,
+        RehearsalRules rehearsal) {
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -33,7 +34,17 @@ public record ClusterSettings(
             @Nullable String node,
             @Nullable String connection,
             TdeSettings tde) {
-        this(name, dataDirectory, root, node, connection, tde, ZoneOffset.UTC, ScheduleRules.NONE, RetentionRules.NONE);
+        this(
+                name,
+                dataDirectory,
+                root,
+                node,
+                connection,
+                tde,
+                ZoneOffset.UTC,
+                ScheduleRules.NONE,
+                RetentionRules.NONE,
+                RehearsalRules.STANDARD);
     }
 
     /** Uses the defaults for pg_tde, schedule and retention. */

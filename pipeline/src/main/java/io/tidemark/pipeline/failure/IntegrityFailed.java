@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.failure;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Data is damaged or forged, belongs to another cluster, or contradicts what is already stored. */
@@ -18,6 +19,11 @@ public final class IntegrityFailed extends TidemarkException {
 
     public IntegrityFailed(String message, String hint, @Nullable Throwable cause) {
         super(message, hint, cause);
+    }
+
+    /** @param details lines that are printed below the message */
+    public IntegrityFailed(String message, List<String> details, String hint) {
+        super(message, details, hint, null);
     }
 
     @Override

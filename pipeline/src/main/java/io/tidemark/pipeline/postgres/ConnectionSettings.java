@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** How to reach a server, and with which role. Immutable; never prints passwords. */
@@ -55,6 +56,16 @@ public final class ConnectionSettings {
                 System.getProperty("user.name"));
         return new ConnectionSettings(
                 read, TargetSessionAttributes.parse(read.targetSessionAttributes()), read.database());
+    }
+
+    /** Does the same as {@link #parse} for keywords and their values, which may contain any character. */
+    public static ConnectionSettings of(Map<String, String> words, Map<String, String> environment) {
+        return parse(
+                words.entrySet().stream()
+                        .map(word -> word.getKey() + "='"
+                                + word.getValue().replace("\\", "\\\\").replace("'", "\\'") + "'")
+                        .collect(Collectors.joining(" ")),
+                environment);
     }
 
     public ConnectionSettings withDatabase(String other) {

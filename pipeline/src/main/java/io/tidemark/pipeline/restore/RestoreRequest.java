@@ -50,6 +50,9 @@ public record RestoreRequest(
     /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
     public static final Path WAL = Path.of("pg_wal");
 
+    /** The key in {@link #locations} of a directory below which all go that have no entry of their own. */
+    public static final Path ALL_OTHERS = Path.of("*");
+
     /**
      * How the timeline is found if the user names none. The last two have the same meaning as in PostgreSQL's {@code
      * recovery_target_timeline}.
@@ -145,6 +148,47 @@ public record RestoreRequest(
                 List.of(),
                 Follow.TARGET,
                 OldCluster.NOTHING_SAID);
+    }
+
+    /** Returns the same request for a copy of which nothing lies outside of these two directories. */
+    public RestoreRequest within(Path data, Path tablespaces) {
+        return new RestoreRequest(
+                data,
+                target,
+                inclusion,
+                Action.PROMOTE,
+                Lineage.COPY,
+                timeline,
+                atLeast,
+                backup,
+                system,
+                Map.of(ALL_OTHERS, tablespaces),
+                branches,
+                keys,
+                Onto.NOTHING,
+                databases,
+                follow,
+                OldCluster.NOTHING_SAID);
+    }
+
+    public RestoreRequest with(List<String> otherDatabases, KeyChoice otherKeys) {
+        return new RestoreRequest(
+                directory,
+                target,
+                inclusion,
+                action,
+                lineage,
+                timeline,
+                atLeast,
+                backup,
+                system,
+                locations,
+                branches,
+                otherKeys,
+                onto,
+                otherDatabases,
+                follow,
+                old);
     }
 
     public RestoreRequest withTarget(RecoveryTarget other) {

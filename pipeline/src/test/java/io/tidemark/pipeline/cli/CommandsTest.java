@@ -44,7 +44,7 @@ final class CommandsTest {
 
     @Test
     void plannedCommandsAndOptions_areNotInThisVersion() {
-        for (String line : new String[] {"receive --synchronous", "verify --deep", "rehearse"}) {
+        for (String line : new String[] {"receive --synchronous", "verify --deep"}) {
             assertThat(failure(line.split(" "))).as(line).isInstanceOf(NotInThisVersion.class);
         }
     }
@@ -53,7 +53,7 @@ final class CommandsTest {
     void plannedCommands_areNotInTheHelp() {
         String help = new HelpText(Commands.commandLine()).text(Ansi.OFF);
 
-        assertThat(help).doesNotContain("rehearse", "receive");
+        assertThat(help).doesNotContain("receive");
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class TestRepository {
     }
 
     /** Returns the same repository as a server that archives opens it. The caller closes it. */
-    Repository opened() {
+    public Repository opened() {
         return new Repository(
                 "local",
                 Requirement.REQUIRED,

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.AuditReport;
 import io.tidemark.pipeline.engine.operation.report.Answer;
@@ -35,7 +36,14 @@ record InfoReport(
         @Json.Inline @Nullable Read read) {
     record Failed(String error, int exitCode) {}
 
-    record Read(String cluster, String repositoryId, int generation, List<OfSystem> systems, List<String> lags) {}
+    record Read(
+            String cluster,
+            String repositoryId,
+            int generation,
+            List<OfSystem> systems,
+            List<String> lags,
+            @Nullable Rehearsal lastRehearsal,
+            @Nullable Rehearsal lastPassedRehearsal) {}
 
     static InfoReport of(Answer<Contents> answer, List<String> lags) {
         RuntimeException failure = answer.failure();
@@ -58,7 +66,9 @@ record InfoReport(
                                 contents.info().systems().stream()
                                         .map(system -> OfSystem.of(system, contents))
                                         .toList(),
-                                lags));
+                                lags,
+                                contents.rehearsals().last(),
+                                contents.rehearsals().lastPassed()));
     }
 
     /** @param notKnown what could not be found out about pg_tde's keys; null if they are not used */

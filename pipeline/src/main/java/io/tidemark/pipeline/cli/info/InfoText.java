@@ -14,14 +14,18 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.inspect.find.Recoverable;
+import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -97,6 +101,7 @@ final class InfoText {
             RootInfo info = contents.info();
             lines.add("  cluster id  " + info.cluster());
             lines.add("  keyset      generation " + info.generation());
+            add(lines, contents.rehearsals());
             if (info.systems().isEmpty()) {
                 lines.add("  nothing is archived or backed up yet");
             }
@@ -107,6 +112,23 @@ final class InfoText {
             lags(look).forEach(lag -> lines.add("  lags        " + lag));
         }
         return lines;
+    }
+
+    private static void add(List<String> lines, Rehearsals rehearsals) {
+        Rehearsal last = rehearsals.last();
+        lines.add("  rehearsal   "
+                + (last == null
+                        ? "none yet: `tidemark rehearse` proves that a restore works"
+                        : text(last, rehearsals)));
+        Rehearsal passed = rehearsals.lastPassed();
+        if (passed != null && !passed.equals(last)) {
+            lines.add("  before it   " + text(passed, rehearsals));
+        }
+    }
+
+    private static String text(Rehearsal one, Rehearsals all) {
+        return Printable.of(one.finished().truncatedTo(ChronoUnit.SECONDS) + " (" + WaitingWal.time(all.age(one))
+                + " ago) on " + one.host() + ", " + one.verdict());
     }
 
     private static void add(List<String> lines, Inventory system) {

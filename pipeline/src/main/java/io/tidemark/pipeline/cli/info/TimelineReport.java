@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
@@ -35,7 +36,8 @@ record TimelineReport(
                                 map.lanes().stream()
                                         .map(lane -> Timeline.of(map, lane))
                                         .toList(),
-                                map.doubts()));
+                                map.doubts(),
+                                map.rehearsals().last()));
     }
 
     record Read(
@@ -44,7 +46,8 @@ record TimelineReport(
             @Nullable Instant recoverableUntil,
             @Nullable Instant lastCommit,
             List<Timeline> timelines,
-            List<String> doubts) {}
+            List<String> doubts,
+            @Nullable Rehearsal lastRehearsal) {}
 
     record Timeline(
             SystemIdentifier system,

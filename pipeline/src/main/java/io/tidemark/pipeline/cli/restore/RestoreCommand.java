@@ -25,12 +25,15 @@ import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.StartCommand;
+import io.tidemark.pipeline.restore.start.ServerStart;
+import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,13 +48,16 @@ import picocli.CommandLine.Option;
             "tidemark restore --in-place --dry-run                         the plan only; the server may run",
             "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
             "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
-            "tidemark restore --to /srv/pg --before 'drop table shop.orders'",
             "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
+            "tidemark restore --to /srv/pg --before 'drop table shop.orders' --start",
             "tidemark restore --to /srv/pg --name before-drop --tablespace-map /mnt/ts=/srv/ts"
         })
 public final class RestoreCommand implements Verb {
     @Mixin
     RestoreOptions asked = new RestoreOptions();
+
+    @Mixin
+    StartOptions starting = new StartOptions();
 
     @Option(
             names = "--repository",
@@ -84,8 +90,14 @@ public final class RestoreCommand implements Verb {
     @Option(names = "--json", description = "One JSON object on standard output.")
     boolean json;
 
+    /** Read by the thread of a signal. */
+    private volatile boolean replaying;
+
     @Override
     public String whatIsLeft() {
+        if (replaying) {
+            return ": the restore is complete, and the server goes on with its recovery. Its log says when it has reached the target";
+        }
         return dryRun
                 ? ""
                 : ": a data directory that was begun is not complete, so do not start PostgreSQL on it. The same command goes on with it";
@@ -96,6 +108,8 @@ public final class RestoreCommand implements Verb {
         TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
         RestoreRequest request = asked.request(
                 context.workingDirectory(), times, context.cluster().dataDirectory());
+
+        ServerStart start = starting.of(context, request, startCommand());
         RootExpectation expected = root == null ? null : expectation(root);
         List<String> configuration =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
@@ -116,16 +130,28 @@ public final class RestoreCommand implements Verb {
             if (statement != null && point != null) {
                 requireNothingLater(statement, point, plan);
             }
+            if (start != null) {
+                start.requirePossible(plan);
+            }
+            TimeEstimate estimate =
+                    TimeEstimate.of(plan, context.clock().instant()).orElse(null);
             if (!dryRun) {
-                announce(context, plan, before);
-                carryOut(context, operation, plan, before);
+                announce(context, plan, before, estimate);
+                carryOut(context, operation, plan, before, estimate, start);
             } else if (json) {
                 context.console()
                         .out()
                         .println(Json.of(new Result(
-                                PlanReport.of(plan), report(before), /* executed= */ false, null, null, null)));
+                                PlanReport.of(plan),
+                                report(before),
+                                estimate,
+                                /* executed= */ false,
+                                null,
+                                null,
+                                null,
+                                null)));
             } else {
-                print(plan, before, context.console().out());
+                print(plan, before, estimate, context.console().out());
             }
         }
         return ExitCode.DONE;
@@ -145,59 +171,104 @@ public final class RestoreCommand implements Verb {
                                 plan.draft().system().unarchived()));
     }
 
-    /** What {@code --json} prints. The last three are there only after a restore was carried out. */
+    /** What {@code --json} prints. What follows {@code executed} is there only after a restore was carried out. */
     record Result(
             @Json.Inline PlanReport plan,
             @Json.IfPresent TurningPointText.@Nullable Report before,
+            @Json.IfPresent @Nullable TimeEstimate estimate,
             boolean executed,
             @Json.IfPresent @Nullable String start,
             @Json.IfPresent @Nullable Double seconds,
-            @Json.IfPresent @Nullable List<String> remarks) {}
+            @Json.IfPresent @Nullable List<String> remarks,
+            @Json.IfPresent ServerStart.@Nullable Started started) {}
 
     private static TurningPointText.@Nullable Report report(@Nullable TurningPointText before) {
         return before == null ? null : before.report();
     }
 
     /** Prints the plan. Asks before the restore begins, if {@code --before} chose the target: with {@code --in-place} all later transactions are lost. */
-    private void announce(CommandContext context, RestorePlan plan, @Nullable TurningPointText before) {
+    private void announce(
+            CommandContext context,
+            RestorePlan plan,
+            @Nullable TurningPointText before,
+            @Nullable TimeEstimate estimate) {
         if (before != null && !yes) {
             PrintStream err = context.console().err();
-            print(plan, null, err);
+            print(plan, null, estimate, err);
             // printed last, because the question is about these lines
             before.lines(ZoneId.systemDefault()).forEach(line -> err.println(Printable.of(line)));
             awaitDone(Confirmation.at(context).ask("restore --before"));
         } else if (!json) {
-            print(plan, before, context.console().report(Weight.GOOD));
+            print(plan, before, estimate, context.console().report(Weight.GOOD));
         }
     }
 
     private void carryOut(
-            CommandContext context, RestoreOperation operation, RestorePlan plan, @Nullable TurningPointText before) {
+            CommandContext context,
+            RestoreOperation operation,
+            RestorePlan plan,
+            @Nullable TurningPointText before,
+            @Nullable TimeEstimate estimate,
+            @Nullable ServerStart start) {
         ProgressLine progress = new ProgressLine("restore", context.console(), context.clock(), context.cpu());
         Instant begun = context.clock().instant();
         Restore.Done done = progress.shownDuring(() -> operation.run(plan, progress, anew -> {
             if (!json) {
                 context.console().erase();
                 context.console().report(Weight.GOOD).println();
-                print(anew, null, context.console().report(Weight.GOOD));
+                print(anew, null, null, context.console().report(Weight.GOOD));
             }
         }));
-        showResult(
-                context,
-                done.plan(),
-                before,
-                Duration.between(begun, context.clock().instant()),
-                done.remarks());
+        Duration took = Duration.between(begun, context.clock().instant());
+        if (!json) {
+            showFiles(context, done, took);
+        }
+        replaying = start != null;
+        ServerStart.Started started = start == null ? null : StartOptions.run(start, done.plan(), context);
+        String command = startCommand().of(done.plan());
+        PrintStream report = context.console().report(Weight.GOOD);
+        if (json) {
+            context.console()
+                    .out()
+                    .println(Json.of(new Result(
+                            PlanReport.of(done.plan()),
+                            report(before),
+                            estimate,
+                            /* executed= */ true,
+                            command,
+                            took.toMillis() / 1000.0,
+                            done.remarks(),
+                            started)));
+        } else if (started != null) {
+            StartOptions.lines(started).forEach(line -> report.println(Printable.of(line)));
+        } else {
+            report.println(Printable.of(
+                    "next        start PostgreSQL on " + done.plan().directory()
+                            + "; it fetches WAL through restore_command and recovers to the target:"));
+            report.println(Printable.of("            " + command));
+        }
     }
 
-    private static void print(RestorePlan plan, @Nullable TurningPointText before, PrintStream out) {
+    private static void print(
+            RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, PrintStream out) {
         if (before != null) {
             before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
         }
         PlanText.lines(plan, ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
+        if (estimate != null) {
+            out.println(Printable.of(line(estimate)));
+        }
     }
 
-    private static RootExpectation expectation(String root) {
+    static String line(TimeEstimate estimate) {
+        return "time        about " + Amounts.time(Duration.ofSeconds(estimate.seconds())) + ": files "
+                + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
+                + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
+                + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host()
+                + (estimate.rough() ? "; a rough guess, because that one had much less to do" : "");
+    }
+
+    static RootExpectation expectation(String root) {
         try {
             return root.equals("unknown") ? RootExpectation.anything() : RootExpectation.exactly(root);
         } catch (IllegalArgumentException e) {
@@ -205,38 +276,20 @@ public final class RestoreCommand implements Verb {
         }
     }
 
-    private void showResult(
-            CommandContext context,
-            RestorePlan plan,
-            @Nullable TurningPointText before,
-            Duration took,
-            List<String> remarks) {
-        if (json) {
-            context.console()
-                    .out()
-                    .println(Json.of(new Result(
-                            PlanReport.of(plan),
-                            report(before),
-                            /* executed= */ true,
-                            startCommand(plan),
-                            took.toMillis() / 1000.0,
-                            remarks)));
-            return;
-        }
+    private static void showFiles(CommandContext context, Restore.Done done, Duration took) {
+        RestorePlan plan = done.plan();
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
-        PrintStream done = context.console().report(Weight.GOOD);
-        done.println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
-                + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
-        remarks.forEach(remark ->
-                context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
-        done.println(Printable.of("next        start PostgreSQL on " + plan.directory()
-                + "; it fetches WAL through restore_command and recovers to the target:"));
-        done.println(Printable.of("            " + startCommand(plan)));
+        context.console()
+                .report(Weight.GOOD)
+                .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
+                        + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
+        done.remarks()
+                .forEach(remark ->
+                        context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
     }
 
     /** Debian's own commands use the same variable to find the configuration of clusters. */
-    private static String startCommand(RestorePlan plan) {
-        return new StartCommand(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")))
-                .of(plan);
+    private static StartCommand startCommand() {
+        return new StartCommand(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")));
     }
 }

@@ -94,7 +94,10 @@ public final class ConfigurationReference {
         List<String> names = new ArrayList<>();
         for (String part : Setting.split(setting.pattern())) {
             if (part.equals("*")) {
-                names.add(names.isEmpty() ? name(setting.pattern()) : "kms_provider");
+                names.add(
+                        names.isEmpty()
+                                ? name(setting.pattern())
+                                : setting.equals(RehearsalSettings.CHECK) ? "roles" : "kms_provider");
             } else if (part.equals("#")) {
                 names.add("0");
             }

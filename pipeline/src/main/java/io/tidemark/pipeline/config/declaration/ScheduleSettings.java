@@ -4,6 +4,7 @@ import io.tidemark.pipeline.config.CronExpression;
 import io.tidemark.pipeline.config.ScheduleRules.Preferred;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -59,10 +60,14 @@ public final class ScheduleSettings {
             "8d");
 
     /** The schedules of other jobs than backups. Each is named {@code cluster.*.<command>.schedule}. */
-    public static final List<Setting<CronExpression>> JOBS = List.of();
+    public static final List<Setting<CronExpression>> JOBS = List.of(RehearsalSettings.SCHEDULE);
 
-    static final List<Setting<?>> ALL = Stream.<Setting<?>>concat(
-                    Stream.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS.stream())
+    /** Sorted by command, because the settings of one command must stand together in a configuration file. */
+    static final List<Setting<?>> ALL = Stream.<List<? extends Setting<?>>>of(
+                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS, RehearsalSettings.OTHERS)
+            .<Setting<?>>flatMap(List::stream)
+            .sorted(Comparator.comparing(
+                    setting -> Setting.split(setting.pattern()).get(2)))
             .toList();
 
     private ScheduleSettings() {}

@@ -122,7 +122,8 @@ final class ConfigurationBuilder {
                         values.orNull(RetentionSettings.YEARLY, name),
                         values.orNull(RetentionSettings.WITHIN, name),
                         values.orNull(RetentionSettings.WINDOW, name),
-                        values.required(RetentionSettings.GRACE, name)));
+                        values.required(RetentionSettings.GRACE, name)),
+                new RehearsalValues(values, faults).of(name));
     }
 
     private Map<String, CronExpression> jobs(String cluster) {

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
@@ -44,9 +45,12 @@ final class ClusterWatch {
     private record Watched(
             Place place,
             @Nullable Survey<Span> span,
-            @Nullable Survey<Long> free) {
+            @Nullable Survey<Long> free,
+            @Nullable Survey<Rehearsals> rehearsals) {
         List<Survey<?>> surveys() {
-            return Stream.<Survey<?>>of(span, free).filter(Objects::nonNull).toList();
+            return Stream.<Survey<?>>of(span, free, rehearsals)
+                    .filter(Objects::nonNull)
+                    .toList();
         }
     }
 
@@ -90,8 +94,21 @@ final class ClusterWatch {
                                                     Files.getFileStore(root).getUsableSpace())
                                             .subscribeOn(files),
                                     OFTEN,
+                                    clock),
+                    range == Range.THIS_HOST
+                            ? null
+                            : new Survey<>(
+                                    rehearsals(place.repository()).subscribeOn(files),
+                                    root == null ? IN_A_BUCKET : NOW_AND_THEN,
                                     clock)));
         }
+    }
+
+    private Mono<Rehearsals> rehearsals(ConfiguredRepository configured) {
+        return Mono.usingWhen(
+                configured.opening(),
+                repository -> sequential(() -> Rehearsals.ifAllowed(repository.objects(), clock.instant())),
+                repository -> Mono.fromRunnable(repository::close));
     }
 
     private static Mono<Span> span(ConfiguredRepository configured, Mono<SystemIdentifier> system) {
@@ -173,7 +190,10 @@ final class ClusterWatch {
                 survey.problem(),
                 span == null ? null : notBehind(span, wal),
                 span == null ? 0 : Lag.of(span, spans),
-                free == null ? -1 : free);
+                free == null ? -1 : free,
+                watched.rehearsals() == null
+                        ? null
+                        : watched.rehearsals().last().answer());
     }
 
     /**

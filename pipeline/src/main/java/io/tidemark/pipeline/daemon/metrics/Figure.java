@@ -105,6 +105,27 @@ enum Figure {
             "how many segments another repository of the cluster is ahead",
             "cluster",
             "repository"),
+    REHEARSAL_GOOD(
+            "tidemark_rehearsal_success",
+            "1 where the last rehearsal from the repository has passed, else 0; missing where there was none",
+            "cluster",
+            "repository"),
+    REHEARSAL_LAST("tidemark_rehearsal_last_timestamp_seconds", "when that rehearsal ended", "cluster", "repository"),
+    REHEARSAL_PASSED(
+            "tidemark_rehearsal_last_success_timestamp_seconds",
+            "when the last rehearsal ended that has passed",
+            "cluster",
+            "repository"),
+    REHEARSAL_RTO(
+            "tidemark_rehearsal_rto_seconds",
+            "how long that one took until the copy accepted writes",
+            "cluster",
+            "repository"),
+    REHEARSAL_RPO(
+            "tidemark_rehearsal_rpo_seconds",
+            "how old its newest commit was; missing where it had another target than the end of the WAL",
+            "cluster",
+            "repository"),
     REPOSITORY_FREE(
             "tidemark_repository_free_bytes",
             "free space on the file system of a repository in a directory",

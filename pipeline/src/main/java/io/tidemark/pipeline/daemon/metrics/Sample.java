@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +108,9 @@ record Sample(Figure figure, List<String> labels, double value) {
         Standing.Fault error = repository.lastError();
         samples.add(Figure.LAST_ERROR, error == null ? null : error.at(), cluster, name);
         samples.unlessNegative(Figure.REPOSITORY_FREE, repository.freeBytes(), cluster, name);
+        if (repository.rehearsals() != null) {
+            ofRehearsals(samples, cluster, name, repository.rehearsals());
+        }
         Instant surveyed = repository.surveyed();
         if (surveyed != null || repository.problem() != null) {
             samples.add(Figure.SURVEY_SUCCESS, repository.problem() == null ? 1 : 0, cluster, name);
@@ -112,6 +118,22 @@ record Sample(Figure figure, List<String> labels, double value) {
         samples.add(Figure.SURVEY_TIME, surveyed, cluster, name);
         if (surveyed != null) {
             ofSpan(samples, cluster, repository);
+        }
+    }
+
+    private static void ofRehearsals(Samples samples, String cluster, String repository, Rehearsals rehearsals) {
+        Rehearsal last = rehearsals.last();
+        if (last != null) {
+            samples.add(Figure.REHEARSAL_GOOD, last.passed() ? 1 : 0, cluster, repository);
+            samples.add(Figure.REHEARSAL_LAST, last.finished(), cluster, repository);
+        }
+        Rehearsal passed = rehearsals.lastPassed();
+        Rehearsal.Measured measured = passed == null ? null : passed.measured();
+        if (passed != null && measured != null) {
+            samples.add(Figure.REHEARSAL_PASSED, passed.finished(), cluster, repository);
+            samples.add(Figure.REHEARSAL_RTO, measured.rtoMillis() / 1000.0, cluster, repository);
+            Optional.ofNullable(measured.rpoMillis())
+                    .ifPresent(millis -> samples.add(Figure.REHEARSAL_RPO, millis / 1000.0, cluster, repository));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -106,7 +107,8 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable String problem,
             @Nullable Span span,
             long behind,
-            long freeBytes) {
+            long freeBytes,
+            @Nullable Rehearsals rehearsals) {
         public Repository {
             errors = Map.copyOf(errors);
         }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -110,7 +112,8 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             @Nullable Long behindSegments,
             @Nullable Long freeBytes,
             @Nullable Instant surveyed,
-            @Nullable String problem) {
+            @Nullable String problem,
+            @Nullable Rehearsal lastRehearsal) {
         static OfRepository of(Standing.Repository one) {
             Standing.Fault error = one.lastError();
             Span span = one.span();
@@ -133,7 +136,8 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     part(span, known -> one.behind()),
                     one.freeBytes() < 0 ? null : one.freeBytes(),
                     one.surveyed(),
-                    one.problem());
+                    one.problem(),
+                    part(one.rehearsals(), Rehearsals::last));
         }
     }
 

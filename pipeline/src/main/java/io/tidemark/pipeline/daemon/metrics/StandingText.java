@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -152,6 +153,15 @@ final class StandingText {
         }
         if (repository.surveyed() != null) {
             add(repository.span(), allowedBackupAge);
+        }
+        Rehearsal rehearsal =
+                repository.rehearsals() == null ? null : repository.rehearsals().last();
+        if (rehearsal != null) {
+            facts.add(new Fact(
+                    Of.REPOSITORY,
+                    "rehearsal",
+                    ago(rehearsal.finished()) + " ago, " + rehearsal.verdict(),
+                    rehearsal.passed() ? Tone.PLAIN : Tone.PROBLEM));
         }
         if (repository.behind() > 0) {
             more("behind", repository.behind() + " segments behind another repository");

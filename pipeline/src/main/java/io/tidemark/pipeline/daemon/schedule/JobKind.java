@@ -18,7 +18,12 @@ record JobKind(String command, String noun, Work work) {
             new JobKind("backup", "backup", (context, cluster, due) -> new SlotBackup(context, cluster).run(due));
 
     /** If several jobs of a cluster are due, they begin in this order. */
-    static final List<JobKind> ALL = List.of(BACKUP);
+    static final List<JobKind> ALL = List.of(
+            BACKUP,
+            new JobKind(
+                    "rehearse",
+                    "rehearsal",
+                    (context, cluster, due) -> new SlotRehearsal(context, cluster).run(due.get(0))));
 
     /** The work itself. It runs in the process of a {@link ScheduledJob}, and may wait. */
     @FunctionalInterface

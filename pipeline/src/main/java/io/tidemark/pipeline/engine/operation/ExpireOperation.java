@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -19,6 +20,7 @@ import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.pipeline.maintenance.expire.Holds;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +50,20 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
 
     /** Applies the policy to a repository that is open. */
     public ExpiryReport run(Repository repository, RunMode mode) {
-        return Expiry.run(repository, policy(repository.name()), writer(context), mode);
+        ExpiryReport report = Expiry.run(repository, policy(repository.name()), writer(context), mode);
+        if (!mode.isDryRun()) {
+            pruneRehearsals(repository);
+        }
+        return report;
+    }
+
+    /** A rehearsal removes old records itself only if its identity may delete. */
+    private void pruneRehearsals(Repository repository) {
+        try {
+            Rehearsals.prune(repository, context.clock().instant());
+        } catch (StoreException mayNot) {
+            // The records are small, and a policy that is older than they are must keep working.
+        }
     }
 
     /** Keeps a backup for ever in each repository that has it. A backup that has expired, but was not deleted yet, comes back. */

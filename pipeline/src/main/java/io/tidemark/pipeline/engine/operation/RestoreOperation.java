@@ -194,7 +194,13 @@ public final class RestoreOperation implements AutoCloseable {
                 configuration.restore().parallel());
     }
 
-    private Mono<Repository> opening(RepositorySettings settings) {
+    /** Returns the repositories that this operation asks. */
+    public List<RepositorySettings> repositories() {
+        return repositories;
+    }
+
+    /** Opens one of them anew; the subscriber closes it. */
+    public Mono<Repository> opening(RepositorySettings settings) {
         RepositoryAccess access = context.repositories(cluster);
 
         return (root == null ? access : access.withRoot(root))

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.page;
 
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Backup;
@@ -142,7 +143,15 @@ final class MapSection {
                         ? "moments with a name"
                         : "the last on "
                                 + PageTime.exact(points.get(points.size() - 1).at()));
+        Rehearsal last = map.rehearsals().last();
+        fact(
+                "Last rehearsal",
+                last == null ? "none" : ago(map, last.finished()),
+                last == null ? "run tidemark rehearse" : last.passed() ? last.verdict() : "FAILED");
         out.close();
+        if (last != null && !last.passed()) {
+            out.element("p", "The last rehearsal has failed: " + last.problem(), "class", "problem");
+        }
     }
 
     private static String ago(RecoveryMap map, Instant moment) {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import java.time.Instant;
 import java.util.Comparator;
@@ -27,11 +28,15 @@ import org.jspecify.annotations.Nullable;
  * @param abandoned the timelines that a person has abandoned
  */
 public record RecoveryMap(
-        Instant at, List<Lane> lanes, List<String> doubts, Map<SystemIdentifier, Set<TimelineId>> abandoned) {
+        Instant at,
+        List<Lane> lanes,
+        List<String> doubts,
+        Map<SystemIdentifier, Set<TimelineId>> abandoned,
+        Rehearsals rehearsals) {
 
     /** Without abandoned timelines. */
     public RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
-        this(at, lanes, doubts, Map.of());
+        this(at, lanes, doubts, Map.of(), Rehearsals.NONE);
     }
 
     public RecoveryMap {

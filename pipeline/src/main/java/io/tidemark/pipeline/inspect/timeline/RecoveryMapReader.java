@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
@@ -78,7 +79,7 @@ public final class RecoveryMapReader {
                 // The lanes already show a missing history file or backup.
             }
         }
-        return new RecoveryMap(at, lanes, doubts, abandoned);
+        return new RecoveryMap(at, lanes, doubts, abandoned, Rehearsals.ifAllowed(repository.objects(), at));
     }
 
     /** Returns the timelines of a cluster that has no WAL that can be read. None of its backups can be restored. */

@@ -28,11 +28,13 @@ public final class PlacesPlanner {
 
     private final Path root;
     private final Map<Path, Path> unused;
+    private final @Nullable Path others;
     private final List<LinkedDirectory> places = new ArrayList<>();
 
     private PlacesPlanner(Path root, Map<Path, Path> locations) {
         this.root = root;
         this.unused = new HashMap<>(locations);
+        this.others = unused.remove(RestoreRequest.ALL_OTHERS);
     }
 
     /**
@@ -62,7 +64,9 @@ public final class PlacesPlanner {
         }
         Path byName = link.path().equals(RestoredPaths.WAL) ? unused.remove(RestoreRequest.WAL) : null;
         Path mapped = byName == null ? unused.remove(origin) : byName;
-        Path wanted = mapped == null ? origin : mapped;
+        Path wanted = mapped != null
+                ? mapped
+                : others == null ? origin : others.resolve(link.path().name());
         requireApart(link.path(), wanted.normalize());
         Path directory = resolved(link.path(), wanted);
         requireApart(link.path(), directory);

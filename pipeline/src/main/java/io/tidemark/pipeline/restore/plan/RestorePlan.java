@@ -8,6 +8,7 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.directory.ReplacedCluster;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +68,28 @@ public record RestorePlan(
     /** The size of all files together, for the {@link Progress}. */
     public long bytes() {
         return survey.bytes();
+    }
+
+    /** The size of the files without those of the databases that are left out. */
+    public long bytesOnDisk() {
+        return survey.bytesOnDisk(databases.leftOut().keySet());
+    }
+
+    /** How much WAL recovery replays, at most. */
+    public long walBytes() {
+        return Math.max(
+                0,
+                draft.stop()
+                        .position()
+                        .orElse(draft.until())
+                        .distanceFrom(draft.backup().redo()));
+    }
+
+    /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
+    public boolean hasConfiguration() {
+        return request.lineage() == RestoreRequest.Lineage.COPY
+                || survey.configurationNames().contains(RestoredPaths.CONF)
+                || old.files().has(RestoredPaths.CONF);
     }
 
     public long files() {

@@ -29,9 +29,9 @@ public record StartCommand(Path clusters) {
     /** Returns the command for a restore that has been carried out. */
     public String of(RestorePlan plan) {
         Path data = plan.directory();
-        Optional<String> debian = debian(data);
+        Optional<List<String>> debian = debian(data);
         if (debian.isPresent()) {
-            return debian.get();
+            return String.join(" ", debian.get());
         }
         String start =
                 program(plan.draft().backup().cluster().postgres()) + " start -D " + ShellWord.of(data.toString());
@@ -51,13 +51,16 @@ public record StartCommand(Path clusters) {
      * Returns Debian's command if Debian manages this cluster. A cluster of Debian's is a directory with a {@code
      * postgresql.conf} that names the data directory. Source: postgresql-common, {@code PgCommon.pm}.
      */
-    private Optional<String> debian(Path data) {
+    public Optional<List<String>> debian(Path data) {
         for (Path version : entries(clusters)) {
             for (Path cluster : entries(version)) {
                 Path configuration = cluster.resolve("postgresql.conf");
                 if (Files.isReadable(configuration) && isFor(configuration, data)) {
-                    return Optional.of(
-                            "pg_ctlcluster " + version.getFileName() + " " + cluster.getFileName() + " start");
+                    return Optional.of(List.of(
+                            "pg_ctlcluster",
+                            version.getFileName().toString(),
+                            cluster.getFileName().toString(),
+                            "start"));
                 }
             }
         }
@@ -90,7 +93,7 @@ public record StartCommand(Path clusters) {
      * Returns the configuration file of the server that was there before. PostgreSQL keeps the options of its last start in a
      * file. Source: PostgreSQL 17, {@code CreateOptsFile}.
      */
-    private static Optional<String> usedBefore(Path data) {
+    public static Optional<String> usedBefore(Path data) {
         try {
             for (Path cluster : RenamedCluster.clustersAt(data)) {
                 Path options = cluster.resolve("postmaster.opts");

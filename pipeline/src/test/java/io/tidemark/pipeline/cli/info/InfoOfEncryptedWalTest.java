@@ -9,6 +9,7 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.manifest.FileState;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
@@ -123,7 +124,10 @@ final class InfoOfEncryptedWalTest {
         RepositorySettings settings = new RepositorySettings(
                 "local", new RepositoryPlace.Directory(Path.of("/backup/tidemark")), Requirement.REQUIRED);
         return new Answer<>(
-                settings, "/backup/tidemark/prod", new Contents(planted.info(), Map.of(), planted.brief()), null);
+                settings,
+                "/backup/tidemark/prod",
+                new Contents(planted.info(), Map.of(), planted.brief(), Rehearsals.NONE),
+                null);
     }
 
     private static JsonObject only(JsonElement array) {

@@ -251,7 +251,7 @@ final class ConfigurationReaderTest {
         assertThat(faults("cluster: { prod: { a-very-different-thing: 1 } }", NO_ENVIRONMENT))
                 .containsExactly("tidemark.yaml:1: no setting cluster.prod.a-very-different-thing;"
                         + " known below cluster.prod: data-directory, root, node, connection, tde,"
-                        + " time-zone, backup, retention");
+                        + " time-zone, backup, rehearse, retention");
     }
 
     @Test
@@ -728,5 +728,25 @@ final class ConfigurationReaderTest {
                         new EffectiveConfiguration.Line("compression.level", "7", "--set"),
                         new EffectiveConfiguration.Line("limits.workers", "2", "environment TIDEMARK_LIMITS__WORKERS"),
                         new EffectiveConfiguration.Line("archive-push.deadline", "60s", "default"));
+    }
+
+    @Test
+    void rehearsal_hasItsScheduleAndItsChecks_withTheirCommas() {
+        ClusterSettings cluster = read("""
+  cluster:
+    prod:
+      rehearse:
+        schedule: 0 5 * * sun
+        server-settings: ["shared_preload_libraries=a,b"]
+        sql: { second: "shop: SELECT true, 2", first: SELECT true }
+  """, NO_ENVIRONMENT).cluster("prod");
+
+        assertThat(cluster.schedule().jobs()).containsOnlyKeys("rehearse");
+        assertThat(cluster.schedule().isSet()).isFalse();
+        assertThat(cluster.rehearsal().serverSettings()).containsExactly("shared_preload_libraries=a,b");
+        assertThat(cluster.rehearsal().checks())
+                .containsExactly(Map.entry("second", "shop: SELECT true, 2"), Map.entry("first", "SELECT true"));
+        assertThatThrownBy(() -> read("cluster: { prod: { rehearse: { repositories: [gone] } } }", NO_ENVIRONMENT))
+                .hasMessageContaining("there is no repository.gone");
     }
 }

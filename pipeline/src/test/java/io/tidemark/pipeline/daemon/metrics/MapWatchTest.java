@@ -75,6 +75,10 @@ final class MapWatchTest {
         }
         assertThat(opened).hasValue(1);
 
+        // The repository is read on another thread, and is not asked again before that has ended.
+        while (String.valueOf(watch.look().get(0).problem()).contains("for the first time")) {
+            Thread.yield();
+        }
         now = now.plus(Duration.ofMinutes(2));
         assertThat(watch.look()).hasSize(1);
         assertThat(opened).hasValue(2);

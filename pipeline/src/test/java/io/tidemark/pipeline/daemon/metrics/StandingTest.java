@@ -25,6 +25,7 @@ final class StandingTest {
                 errors    1 store; last 10 min ago: put in /backup: disk full
                 backups   2, the last one ended at 2026-12-23T03:00:00Z
                 restore   to any moment from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
+                rehearsal 22 h ago, passed, RTO 10 min, RPO 42 s
                 space     3.0 GiB free
               repository "paris" (optional)
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
@@ -71,7 +72,7 @@ final class StandingTest {
     @Test
     void repositoryThatWasNeverRead_showsNothingAboutBackups() {
         Standing.Repository fresh = new Standing.Repository(
-                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1);
+                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1, null);
 
         assertThat(Standings.of(List.of(fresh)).text()).noneMatch(line -> line.contains("backups"));
         assertThat(Sample.of(Standings.of(List.of(fresh))))

@@ -4,6 +4,8 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -18,6 +20,19 @@ final class Standings {
     static final Instant NOW = Instant.parse("2026-12-24T03:00:00Z");
     static final SystemIdentifier SYSTEM = SystemIdentifier.parse("7710995161739907408");
     private static final long GIB = 1L << 30;
+
+    private static final Rehearsal PASSED = new Rehearsal(
+            NOW.minusSeconds(80_000),
+            NOW.minusSeconds(79_200),
+            true,
+            "db1",
+            "the end of the archived WAL",
+            List.of(),
+            null,
+            new Rehearsal.Measured(600_000, 42_000L, GIB, 500_000, GIB, 90_000),
+            3,
+            null);
+    private static final Rehearsals REHEARSALS = new Rehearsals(PASSED, PASSED, NOW);
 
     private Standings() {}
 
@@ -83,6 +98,7 @@ final class Standings {
                 problem,
                 span,
                 problem == null ? 0 : 4,
-                freeBytes);
+                freeBytes,
+                problem == null ? REHEARSALS : null);
     }
 }

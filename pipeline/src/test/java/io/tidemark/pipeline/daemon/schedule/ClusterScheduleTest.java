@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -221,7 +222,8 @@ final class ClusterScheduleTest {
                         TdeSettings.STANDARD,
                         ZoneOffset.UTC,
                         rules,
-                        RetentionRules.NONE),
+                        RetentionRules.NONE,
+                        RehearsalRules.STANDARD),
                 () -> Duration.ZERO,
                 kind -> due -> {
                     begun.add(kind.command());

@@ -2,15 +2,19 @@ package io.tidemark.pipeline.inspect.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import io.tidemark.pipeline.inspect.timeline.SampleMap;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
@@ -132,5 +136,21 @@ final class RecoveryPageTest {
         assertThat(texts(page, "p"))
                 .contains("cannot open \"nas\": <no such host>", "Nothing is archived or backed up yet.");
         assertThat(all(page, "svg")).isEmpty();
+    }
+
+    @Test
+    void failedRehearsal_isShownWithItsAge_andItsProblemStaysText() {
+        RecoveryMap map = SampleMap.ofYears().map();
+        Instant end = map.at().minusSeconds(3 * 3600);
+        Rehearsal failed = new Rehearsal(end, end, false, "db1", "the end", List.of(), null, null, 0, "<b>broken");
+
+        String page = RecoveryPage.file(List.of(new RepositoryMap(
+                "shop",
+                "s3",
+                "tidemark",
+                new RecoveryMap(map.at(), map.lanes(), List.of(), Map.of(), new Rehearsals(failed, null, map.at())),
+                null)));
+
+        assertThat(page).contains("Last rehearsal", "3 hours ago", "has failed: &lt;b&gt;broken");
     }
 }

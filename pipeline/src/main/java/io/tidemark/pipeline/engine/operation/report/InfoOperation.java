@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -40,7 +41,11 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
      * @param recoverable for each system, the moments to which it can be restored
      * @param keys pg_tde's keys; empty if they were not asked for
      */
-    public record Contents(RootInfo info, Map<SystemIdentifier, Recoverable> recoverable, List<AuditedSystem> keys) {}
+    public record Contents(
+            RootInfo info,
+            Map<SystemIdentifier, Recoverable> recoverable,
+            List<AuditedSystem> keys,
+            Rehearsals rehearsals) {}
 
     /** Whether pg_tde's keys are looked at, which takes more requests. */
     public enum Keys {
@@ -66,13 +71,15 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                 .toList();
     }
 
-    private static Contents contents(Repository opened, Keys keys) {
+    private Contents contents(Repository opened, Keys keys) {
         RootInfo info = RootInfo.of(opened);
+        Rehearsals rehearsals =
+                Rehearsals.ifAllowed(opened.objects(), context.clock().instant());
         return await(Mono.zip(
                 sequential(() -> info.systems().stream()
                         .collect(Collectors.toMap(Inventory::system, system -> Recoverable.of(opened, system)))),
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened).collectList() : Mono.just(List.<AuditedSystem>of()),
-                (moments, audited) -> new Contents(info, moments, audited)));
+                (moments, audited) -> new Contents(info, moments, audited, rehearsals)));
     }
 
     /** Reports the backup from each repository that has it. Fails if none has. */

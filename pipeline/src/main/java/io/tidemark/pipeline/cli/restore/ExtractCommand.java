@@ -1,0 +1,186 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.ExtractOperation;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.scratch.TableExport;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command {@code extract}: writes tables, as they were at a target, into a file. */
+@Command(
+        name = "extract",
+        description =
+                "Gets a table back: restores its database in a scratch directory, and writes the table into a file.",
+        footer = {
+            "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
+            "tidemark extract --table orders --before 'delete from orders' --data-only --out orders.sql",
+            "tidemark extract --table crm.shop.orders --time '10 minutes ago' --format csv --out orders.csv"
+        })
+public final class ExtractCommand implements Verb {
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            required = true,
+            description =
+                    "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it.")
+    List<String> tables = List.of();
+
+    @Option(names = "--out", paramLabel = "FILE", required = true, description = "The new file. It gets mode 0600.")
+    String out = "";
+
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description =
+                    "The table's database. Otherwise that of --before; without both, all are restored and searched.")
+    @Nullable
+    String database;
+
+    @Option(names = "--data-only", description = "Only the rows, for a table that still exists.")
+    boolean dataOnly;
+
+    @Option(
+            names = "--format",
+            paramLabel = "sql|csv",
+            description =
+                    "A script for psql, or CSV with a header. The default is csv for a file *.csv, and otherwise sql.")
+    @Nullable
+    String format;
+
+    @Option(
+            names = "--allow-plaintext-file",
+            description = "Write the rows although pg_tde encrypts the cluster. The file is not encrypted.")
+    boolean allowPlaintext;
+
+    @Option(names = "--pg-dump", paramLabel = "FILE", description = "The program pg_dump, if it is not found.")
+    @Nullable
+    String pgDump;
+
+    @Mixin
+    ScratchOptions asked = new ScratchOptions();
+
+    /** What {@code --json} prints. */
+    record Result(
+            @Json.Inline ExtractOperation.Extracted extracted,
+            @Json.IfPresent TurningPointText.@Nullable Report before) {}
+
+    @Override
+    public String whatIsLeft() {
+        return ": the scratch server is stopped, and its directory removed with the unfinished file";
+    }
+
+    @Override
+    public ExitCode run(CommandContext context) {
+        List<WantedName> names = tables.stream()
+                .map(table -> OptionText.parsed("--table", table, text -> WantedName.ofRelation(text, null)))
+                .toList();
+        List<String> named = Stream.concat(
+                        Stream.ofNullable(database),
+                        names.stream().map(WantedName::database).filter(Objects::nonNull))
+                .distinct()
+                .toList();
+        if (named.size() > 1) {
+            throw new UsageError(
+                    "the tables must be of one database, not of " + String.join(" and ", named),
+                    "run the command for each");
+        }
+        if (out.equals("-")) {
+            throw new UsageError("--out must be a file: its rows are counted before anybody may load them");
+        }
+        Path here = context.workingDirectory();
+        TableExport export = new TableExport(
+                names,
+                format(),
+                OptionText.path("--out", here, out),
+                allowPlaintext ? TableExport.Plaintext.ALLOWED : TableExport.Plaintext.REFUSED);
+        export.requireWritable();
+        RehearsalRules rules = asked.rules(context, null);
+        try (RestoreOperation operation = asked.operation(context)) {
+            ScratchOptions.Aim aim = asked.aim(context, operation, named);
+            ExtractOperation.Extracted done = new ExtractOperation(context, operation, rules, asked.audience(context))
+                    .run(
+                            inDatabase(aim, context.console()),
+                            export,
+                            pgDump == null ? null : OptionText.path("--pg-dump", here, pgDump));
+            if (asked.json) {
+                context.console()
+                        .out()
+                        .println(Json.of(new Result(
+                                done, aim.point() == null ? null : new TurningPointText(aim.point()).report())));
+            } else {
+                print(done.exported(), context.console().report(Weight.GOOD));
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    private TableExport.Format format() {
+        String word = format != null ? format : out.toLowerCase(Locale.ROOT).endsWith(".csv") ? "csv" : "sql";
+        return switch (word) {
+            case "csv" -> TableExport.Format.CSV;
+            case "sql" -> dataOnly ? TableExport.Format.DATA_ONLY : TableExport.Format.SQL;
+            default -> throw new UsageError("--format '" + format + "', expected sql or csv");
+        };
+    }
+
+    /** Returns the request for the database that the user has named, or else for the one in which the statement ran. */
+    private static RestoreRequest inDatabase(ScratchOptions.Aim aim, Console console) {
+        RestoreRequest request = aim.request();
+        String found = aim.point() == null ? null : aim.point().removed().databaseName();
+        if (request.databases().isEmpty()) {
+            if (found != null) {
+                return request.with(List.of(found), request.keys());
+            }
+            console.remark("all databases are restored, to look for the table; --database NAME restores only one");
+        } else if (found != null && !request.databases().contains(found)) {
+            // The same name in another database may have met the same fate later. Then this moment would be too late.
+            throw new RefusedForSafety(
+                    "--before has found its statement in database " + found + ", and the table is of "
+                            + request.databases().get(0),
+                    "write the database before the name in --before too: "
+                            + request.databases().get(0) + ".SCHEMA.TABLE; or give the moment with --lsn or --time");
+        }
+        return request;
+    }
+
+    private static void print(TableExport.Exported done, PrintStream report) {
+        String file = ShellWord.of(done.file());
+        String table = done.tables().get(0);
+        report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table
+                + (done.tables().size() > 1 ? " and " + (done.tables().size() - 1) + " more" : "") + " in database "
+                + done.database() + ", " + Amounts.size(done.bytes()) + " in " + file));
+        String psql = "psql -d " + ShellWord.of(done.database());
+        report.println(Printable.of("next        "
+                + switch (done.format()) {
+                    case SQL -> "where the table does not exist: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
+                    case DATA_ONLY -> "to add the rows to the table: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
+                    case CSV ->
+                        "to add the rows to the table: " + psql + " -c "
+                                + ShellWord.of("COPY " + table + " FROM STDIN (FORMAT csv, HEADER, ENCODING utf8)")
+                                + " <" + file;
+                }));
+    }
+}

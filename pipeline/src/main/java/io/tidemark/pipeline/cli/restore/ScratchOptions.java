@@ -1,0 +1,178 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.CarriedConfiguration;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.Audience;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.start.ServerProcess;
+import io.tidemark.pipeline.restore.start.TimeEstimate;
+import io.tidemark.pipeline.restore.time.TimeReader;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code rehearse} and {@code extract} share: the target, and where and how the scratch server runs. */
+final class ScratchOptions {
+    @Mixin
+    TargetOptions target = new TargetOptions();
+
+    @Option(
+            names = "--repository",
+            paramLabel = "R",
+            description =
+                    "Restore from this repository only; may be repeated. Otherwise from the one that reaches furthest.")
+    List<String> repositories = List.of();
+
+    @Option(
+            names = "--root",
+            paramLabel = "HEX|unknown",
+            description = "The root that init printed, where none is configured; 'unknown' takes what the key opens.")
+    @Nullable
+    String root;
+
+    @Option(
+            names = "--scratch",
+            paramLabel = "DIR",
+            description = "Where the scratch directory is made; otherwise rehearse.directory, or /var/tmp.")
+    @Nullable
+    String scratch;
+
+    @Option(
+            names = "--pg-bin",
+            paramLabel = "DIR",
+            description = "The directory of PostgreSQL's programs, if they are not found.")
+    @Nullable
+    String programs;
+
+    @Option(
+            names = "--role",
+            paramLabel = "NAME",
+            description = "A role that can log in to the copy, if it has no role postgres.")
+    @Nullable
+    String role;
+
+    @Option(
+            names = "--server-setting",
+            paramLabel = "NAME=VALUE",
+            description = "A setting of the scratch server: shared_buffers=4GB; may be repeated.")
+    List<String> settings = List.of();
+
+    @Mixin
+    KeyOptions keys = new KeyOptions();
+
+    @Option(
+            names = "--yes",
+            description =
+                    "With --before: ask nothing. If several transactions fit a DELETE or an UPDATE, it is refused.")
+    boolean yes;
+
+    @Option(names = "--json", description = "One JSON object on standard output.")
+    boolean json;
+
+    /** @param point null without {@code --before} */
+    record Aim(RestoreRequest request, @Nullable TurningPoint point) {}
+
+    RestoreOperation operation(CommandContext context) {
+        return new RestoreOperation(
+                context,
+                repositories,
+                root == null ? null : RestoreCommand.expectation(root),
+                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory()));
+    }
+
+    /** Reads the target, and searches the WAL for the statement of {@code --before}. */
+    Aim aim(CommandContext context, RestoreOperation operation, List<String> databases) {
+        TimeReader times = new TimeReader(context.clock().withZone(ZoneId.systemDefault()));
+        RestoreRequest request =
+                target.request(context.workingDirectory(), times).with(databases, keys.choice());
+        UndoneStatement statement = target.before(times);
+        ServerProcess.requireUnprivileged();
+        if (statement == null) {
+            return new Aim(request, null);
+        }
+        TurningPoint point = operation.turningPoint(
+                request, statement, yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
+        if (!json) {
+            new TurningPointText(point)
+                    .lines(ZoneId.systemDefault())
+                    .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
+        }
+        return new Aim(point.target(request), point);
+    }
+
+    /** Returns the configured rules with these options over them. */
+    RehearsalRules rules(CommandContext context, RehearsalRules.@Nullable Depth amcheck) {
+        RehearsalRules configured = context.cluster().rehearsal();
+        Path here = context.workingDirectory();
+        return new RehearsalRules(
+                scratch == null ? configured.directory() : OptionText.path("--scratch", here, scratch),
+                programs == null ? configured.programs() : OptionText.path("--pg-bin", here, programs),
+                role == null ? configured.role() : role,
+                Stream.concat(configured.serverSettings().stream(), settings.stream())
+                        .toList(),
+                amcheck == null ? configured.amcheck() : amcheck,
+                configured.checks(),
+                configured.maxTime(),
+                configured.repositories());
+    }
+
+    /** Returns who prints the plan in short, and shows the progress. */
+    Audience audience(CommandContext context) {
+        return new Audience() {
+            @Override
+            public void planned(RestorePlan plan) {
+                if (!json) {
+                    context.console().erase();
+                    PrintStream out = context.console().report(Weight.GOOD);
+                    out.println(Printable.of(
+                            "target      " + plan.request().target().describe(ZoneId.systemDefault())
+                                    + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE
+                                            ? ", without it"
+                                            : "")));
+                    out.println("backup      " + plan.backup() + " from repository "
+                            + plan.source().name() + ", " + Amounts.size(plan.bytesOnDisk()) + ", then "
+                            + Amounts.size(plan.walBytes()) + " of WAL");
+                    TimeEstimate.of(plan, context.clock().instant())
+                            .map(RestoreCommand::line)
+                            .map(Printable::of)
+                            .ifPresent(out::println);
+                }
+                // These notes say what the copy lacks. The others are about a server that stays.
+                Stream.of(
+                                plan.notes().stream().filter(note -> note.startsWith("a repository was left out")),
+                                plan.draft().notes().stream(),
+                                plan.draft().stop().notes().stream())
+                        .flatMap(notes -> notes)
+                        .forEach(this::remark);
+            }
+
+            @Override
+            public <T> T during(String step, Function<Progress, T> work) {
+                ProgressLine progress = new ProgressLine(step, context.console(), context.clock(), context.cpu());
+                return progress.shownDuring(() -> work.apply(progress));
+            }
+
+            @Override
+            public void remark(String text) {
+                context.console().err().println("tidemark: " + Printable.of(text));
+            }
+        };
+    }
+}

@@ -1,0 +1,99 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.OptionText;
+import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.server.StartCommand;
+import io.tidemark.pipeline.restore.start.Recovered;
+import io.tidemark.pipeline.restore.start.RecoveryWatch;
+import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.start.ServerStart;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options with which {@code restore} starts the server too. */
+final class StartOptions {
+    @Option(
+            names = "--start",
+            description = "Start the server, show its replay, and end with 0 only when it has reached the target.")
+    boolean start;
+
+    @Option(
+            names = "--pg-bin",
+            paramLabel = "DIR",
+            description = "With --start: the directory of PostgreSQL's programs, if they are not found.")
+    @Nullable
+    String programs;
+
+    @Option(
+            names = "--port",
+            paramLabel = "N",
+            description =
+                    "With --start: the server's port. Otherwise 5433 for a copy, and the configured one in the origin's place.")
+    @Nullable
+    Integer port;
+
+    @Option(
+            names = "--log",
+            paramLabel = "FILE",
+            description = "With --start: where the server's output goes. Otherwise server.log in its data directory.")
+    @Nullable
+    String log;
+
+    /** Returns null without {@code --start}. */
+    @Nullable
+    ServerStart of(CommandContext context, RestoreRequest request, StartCommand command) {
+        if (!start) {
+            if (programs != null || port != null || log != null) {
+                throw new UsageError("--pg-bin, --port and --log have no meaning without --start");
+            }
+            return null;
+        }
+        if (request.action() == RestoreRequest.Action.SHUTDOWN) {
+            throw new UsageError(
+                    "--start leaves the server running, and --action shutdown stops it", "give one of them");
+        }
+        if (port != null && (port < 1 || port > 65_535)) {
+            throw new UsageError("--port " + port + ", expected 1 to 65535");
+        }
+        ClusterSettings cluster = context.cluster();
+        Path here = context.workingDirectory();
+        Path chosen = programs == null ? cluster.rehearsal().programs() : OptionText.path("--pg-bin", here, programs);
+        return new ServerStart(
+                command,
+                new ServerPrograms(
+                        chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", "")),
+                port,
+                log == null ? null : OptionText.path("--log", here, log));
+    }
+
+    /** Starts the server, and shows the progress of its recovery. */
+    static ServerStart.Started run(ServerStart start, RestorePlan plan, CommandContext context) {
+        ProgressLine progress = new ProgressLine("replay", context.console(), context.clock(), context.cpu());
+        ServerStart.Access access = new ServerStart.Access(
+                context.postgres(), Objects.toString(context.cluster().connection(), ""), System.getenv());
+        return progress.shownDuring(
+                () -> start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, progress));
+    }
+
+    static List<String> lines(ServerStart.Started started) {
+        Recovered recovered = started.recovered();
+        return List.of(
+                "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())
+                        + " of WAL in " + Amounts.time(Duration.ofMillis(recovered.millis() + 500)),
+                "running     on port " + started.port()
+                        + (recovered.timeline() == null
+                                ? ", paused and read-only until SELECT pg_wal_replay_resume()"
+                                : ", read-write on timeline " + recovered.timeline())
+                        + "; its output goes to " + started.log());
+    }
+}

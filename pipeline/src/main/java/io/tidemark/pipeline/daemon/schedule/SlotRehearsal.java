@@ -1,0 +1,108 @@
+package io.tidemark.pipeline.daemon.schedule;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Kept;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
+import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
+import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.CarriedConfiguration;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.Audience;
+import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation;
+import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation.Rehearsed;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Runs one scheduled rehearsal, from the repository that was rehearsed longest ago. Runs in the process of a {@link ScheduledJob}. */
+final class SlotRehearsal implements Audience {
+    /** The clocks of a cluster's nodes may differ by this much. */
+    private static final Duration SKEW = Duration.ofMinutes(1);
+
+    private final CommandContext context;
+    private final ClusterSettings cluster;
+
+    SlotRehearsal(CommandContext context, ClusterSettings cluster) {
+        this.context = context;
+        this.cluster = cluster;
+    }
+
+    /** See {@link JobKind.Work#run}. */
+    Outcome run(Slot due) {
+        Map<String, Instant> last = lastRehearsals();
+        if (last.values().stream()
+                .anyMatch(started -> !started.isBefore(due.due().minus(SKEW)))) {
+            return new Kept();
+        }
+        String repository =
+                Collections.min(last.entrySet(), Map.Entry.comparingByValue()).getKey();
+        context.events()
+                .report(Event.of(ScheduleEvent.JOB_BEGUN)
+                        .with("job", "rehearse")
+                        .with("cluster", cluster.name())
+                        .with("repository", repository));
+        List<String> configuration =
+                CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
+        try (RestoreOperation restore = new RestoreOperation(context, List.of(repository), null, configuration)) {
+            Rehearsed done = new RehearseOperation(context, restore, cluster.rehearsal(), this)
+                    .run(RestoreRequest.latest(Path.of("/")), List.of(), RehearseOperation.Afterwards.REMOVE);
+            return new Taken(done.failure() == null ? done.rehearsal().verdict() : "failed", done.failure());
+        }
+    }
+
+    /** Returns when each repository was last rehearsed. One that does not answer is left out, unless that leaves none. */
+    private Map<String, Instant> lastRehearsals() {
+        Map<String, Instant> last = new LinkedHashMap<>();
+        RuntimeException first = null;
+        for (RepositorySettings settings :
+                context.configuration().repositories(cluster.rehearsal().repositories())) {
+            try (Repository repository = await(context.open(cluster, settings))) {
+                Rehearsal newest = Rehearsals.of(
+                                repository.objects(), context.clock().instant())
+                        .last();
+                last.put(settings.name(), newest == null ? Instant.MIN : newest.started());
+            } catch (RuntimeException failure) {
+                first = first == null ? failure : first;
+                remark("repository \"" + settings.name() + "\" is left out: " + SystemWords.of(failure));
+            }
+        }
+        if (last.isEmpty()) {
+            throw requireNonNull(first);
+        }
+        return last;
+    }
+
+    @Override
+    public void planned(RestorePlan plan) {}
+
+    @Override
+    public <T> T during(String step, Function<Progress, T> work) {
+        return work.apply(Progress.silent());
+    }
+
+    @Override
+    public void remark(String text) {
+        context.events()
+                .report(Event.of(ScheduleEvent.JOB_REMARK)
+                        .with("job", "rehearse")
+                        .with("why", text));
+    }
+}

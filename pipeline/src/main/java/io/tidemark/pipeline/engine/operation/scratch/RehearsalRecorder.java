@@ -1,0 +1,56 @@
+package io.tidemark.pipeline.engine.operation.scratch;
+
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.pipeline.catalog.RehearsalName;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.ExpireOperation;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.sinks.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the record of a rehearsal into repositories, and removes old ones. An identity that may do neither can still rehearse. */
+record RehearsalRecorder(CommandContext context, RestoreOperation restore, Audience audience) {
+    /**
+     * Returns the names of the repositories that have taken the record.
+     *
+     * @param source the repository that was restored from; null if none gave a plan, so that all have failed
+     */
+    List<String> record(Rehearsal rehearsal, @Nullable String source) {
+        List<String> recorded = new ArrayList<>();
+        for (RepositorySettings settings : restore.repositories()) {
+            if (source != null && !source.equals(settings.name())) {
+                continue;
+            }
+            try (Repository repository = await(restore.opening(settings))) {
+                RehearsalName name =
+                        RehearsalName.of(rehearsal.finished(), context.random().nextInt());
+                if (ExpireOperation.writer(context)
+                        .put(repository, name.objectName(), Rehearsal.KIND, rehearsal.content())) {
+                    recorded.add(settings.name());
+                }
+                prune(repository);
+            } catch (RuntimeException failure) {
+                audience.remark("the rehearsal could record nothing in repository \"" + settings.name()
+                        + "\", so info and the alerts do not know it: "
+                        + SystemWords.of(failure).lines().findFirst().orElse(""));
+            }
+        }
+        return recorded;
+    }
+
+    private void prune(Repository repository) {
+        try {
+            Rehearsals.prune(repository, context.clock().instant());
+        } catch (StoreException mayNotDelete) {
+            // expire removes them too, with an identity that may.
+        }
+    }
+}

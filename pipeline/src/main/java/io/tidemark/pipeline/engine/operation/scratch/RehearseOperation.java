@@ -1,0 +1,259 @@
+package io.tidemark.pipeline.engine.operation.scratch;
+
+import static io.tidemark.pipeline.control.Await.within;
+
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.scratch.Amcheck;
+import io.tidemark.pipeline.restore.scratch.CheckResult;
+import io.tidemark.pipeline.restore.scratch.ScratchPlace;
+import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.SqlCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Restores into a scratch directory, recovers, checks the copy, and records the result in the repository. One use. */
+public final class RehearseOperation {
+    private static final int LONGEST_PROBLEM = 1000;
+
+    private final CommandContext context;
+    private final RestoreOperation restore;
+    private final RehearsalRules rules;
+    private final Audience audience;
+    private final List<CheckResult> results = new ArrayList<>();
+    private @Nullable RestorePlan plan;
+    private Rehearsal.@Nullable Measured measured;
+    private @Nullable Path program;
+    private @Nullable ScratchServer server;
+    /** Whether a failure says something about the backups, and not only about this host or the request. */
+    private boolean telling;
+
+    public RehearseOperation(
+            CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
+        this.context = context;
+        this.restore = restore;
+        this.rules = rules;
+        this.audience = audience;
+    }
+
+    /** What becomes of the copy. */
+    public enum Afterwards {
+        REMOVE,
+        KEEP
+    }
+
+    /**
+     * A copy that was not removed.
+     *
+     * @param connect the command that opens a session; null if the server has not come so far
+     * @param remove the command that stops the server and removes the copy
+     */
+    public record KeptCopy(
+            Path directory, Path log, @Nullable String connect, String remove) {}
+
+    /**
+     * @param repository the one that was restored from; null if there was no plan
+     * @param recorded the repositories that have the record now
+     * @param failure null if the rehearsal has passed
+     */
+    public record Rehearsed(
+            @Json.Inline Rehearsal rehearsal,
+            @Nullable String repository,
+            List<CheckResult> results,
+            List<String> recorded,
+            @Json.IfPresent @Nullable KeptCopy kept,
+            @Json.Hidden @Nullable RuntimeException failure) {}
+
+    /**
+     * Returns the result, good or bad. Throws if nothing could be tried: the request is wrong, or this host lacks programs or room.
+     *
+     * @param asked checks to run after the configured ones
+     */
+    public Rehearsed run(RestoreRequest request, List<SqlCheck> asked, Afterwards afterwards) {
+        List<SqlCheck> checks = checks(request.databases(), asked);
+        try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
+            Instant started = context.clock().instant();
+            RuntimeException failure;
+            try {
+                failure = within(rules.maxTime(), () -> rehearse(copy, request, checks, started), this::late)
+                        .orElse(null);
+            } catch (RuntimeException thrown) {
+                if (!telling) {
+                    throw thrown;
+                }
+                failure = thrown;
+            }
+            Rehearsal rehearsal = new Rehearsal(
+                    started,
+                    context.clock().instant(),
+                    failure == null,
+                    host(),
+                    request.target().describe(ZoneOffset.UTC),
+                    request.databases(),
+                    plan == null ? null : plan.backup(),
+                    measured,
+                    results.size(),
+                    failure == null ? null : problem(failure));
+            List<String> recorded = new RehearsalRecorder(context, restore, audience)
+                    .record(rehearsal, plan == null ? null : plan.source().name());
+            return new Rehearsed(
+                    rehearsal,
+                    plan == null ? null : plan.source().name(),
+                    List.copyOf(results),
+                    recorded,
+                    afterwards == Afterwards.KEEP ? keep(copy.place()) : null,
+                    failure);
+        }
+    }
+
+    private List<SqlCheck> checks(List<String> databases, List<SqlCheck> asked) {
+        Predicate<SqlCheck> possible = check -> databases.isEmpty()
+                || databases.contains(check.database())
+                || check.database().equals("postgres");
+        List<SqlCheck> checks = new ArrayList<>();
+        rules.checks().forEach((name, text) -> {
+            SqlCheck check = SqlCheck.parse(name, text, "postgres");
+            if (possible.test(check)) {
+                checks.add(check);
+            } else {
+                audience.remark(
+                        "check " + name + " is left out: its database " + check.database() + " is not restored");
+            }
+        });
+        for (SqlCheck check : asked) {
+            if (!possible.test(check)) {
+                throw new UsageError(
+                        "check " + check.name() + " needs the database " + check.database() + ", which is not restored",
+                        "add --database " + ShellWord.of(check.database()));
+            }
+            checks.add(check);
+        }
+        return checks;
+    }
+
+    private Optional<RuntimeException> late() {
+        return Optional.of(new DeadlinePassed(
+                "the rehearsal did not end within " + rules.maxTime().toSeconds() + " s, its max-time"));
+    }
+
+    /** Returns the failure of the checks; empty if all have passed. */
+    private Optional<RuntimeException> rehearse(
+            ScratchCopy copy, RestoreRequest request, List<SqlCheck> checks, Instant started) {
+        RestorePlan first = plan(copy, request);
+        program = copy.requirePossible(first);
+        plan = first;
+        telling = true;
+        ScratchCopy.Running running = copy.recover(first, program, anew -> plan = anew);
+        measured = measured(running, started);
+        ScratchServer opened = copy.logIn(running);
+        server = opened;
+        results.addAll(audience.during(
+                "amcheck",
+                progress -> new Amcheck(
+                                opened,
+                                rules.amcheck(),
+                                Math.min(4, context.configuration().limits().workers()))
+                        .run(progress)));
+        checks.forEach(check -> results.add(check.run(opened)));
+        List<CheckResult> failed =
+                results.stream().filter(result -> !result.passed()).toList();
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
+        // The message goes into logs, where no value of an encrypted table may be.
+        String finding =
+                running.plan().keys() == null && !failed.get(0).findings().isEmpty()
+                        ? ": " + failed.get(0).findings().get(0)
+                        : "";
+        return Optional.of(new IntegrityFailed(
+                "the copy has reached the target, but " + failed.size() + " of " + results.size()
+                        + " checks failed; the first is " + failed.get(0).name() + " in database "
+                        + failed.get(0).database() + finding,
+                "`tidemark rehearse --keep` leaves the copy running, to look at it"));
+    }
+
+    /** The end of the archived WAL must always be within reach. Any other target may simply not exist. */
+    private RestorePlan plan(ScratchCopy copy, RestoreRequest request) {
+        try {
+            return copy.plan(request);
+        } catch (RuntimeException failure) {
+            boolean plain = request.target().kind() == RecoveryTarget.Kind.LATEST
+                    && request.backup() == null
+                    && request.timeline() == null
+                    && request.system() == null;
+            telling = !(failure instanceof UsageError) && (plain || !(failure instanceof RefusedForSafety));
+            throw failure;
+        }
+    }
+
+    private static Rehearsal.Measured measured(ScratchCopy.Running running, Instant started) {
+        RestorePlan done = running.plan();
+        Instant stopped = done.draft().backup().stop().time();
+        Instant commit = done.draft().lastCommit();
+        Long rpo = done.request().target().kind() == RecoveryTarget.Kind.LATEST
+                ? millis(commit == null || commit.isBefore(stopped) ? stopped : commit, started)
+                : null;
+        return new Rehearsal.Measured(
+                millis(started, running.since()),
+                rpo,
+                done.bytesOnDisk(),
+                running.fileMillis(),
+                running.recovered().walBytes(),
+                Math.max(0, running.recovered().millis()));
+    }
+
+    private static long millis(Instant from, Instant until) {
+        return Math.max(0, Duration.between(from, until).toMillis());
+    }
+
+    private static String problem(RuntimeException failure) {
+        String words = SystemWords.of(failure).replace("\nHINT: ", ". HINT: ");
+        return words.length() > LONGEST_PROBLEM ? words.substring(0, LONGEST_PROBLEM) + "…" : words;
+    }
+
+    private static String host() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            return "unknown";
+        }
+    }
+
+    /** Keeps a copy that has failed too, if its server was started: its log says why. */
+    private @Nullable KeptCopy keep(ScratchPlace place) {
+        Path log = place.root().resolve("server.log");
+        if (program == null || !Files.exists(log)) {
+            return null;
+        }
+        place.keep();
+        String stop =
+                ShellWord.of(program.resolveSibling("pg_ctl")) + " stop -m immediate -D " + ShellWord.of(place.data());
+        String remove = "rm -r " + ShellWord.of(place.root());
+        return new KeptCopy(
+                place.root(),
+                log,
+                server == null ? null : server.psql(),
+                Files.exists(place.data().resolve("postmaster.pid")) ? stop + " && " + remove : remove);
+    }
+}

@@ -1,0 +1,124 @@
+package io.tidemark.pipeline.engine.operation.scratch;
+
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.host.TemporaryDirectory;
+import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.scratch.ScratchPlace;
+import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.scratch.ScratchSettings;
+import io.tidemark.pipeline.restore.start.Recovered;
+import io.tidemark.pipeline.restore.start.RecoveryWatch;
+import io.tidemark.pipeline.restore.start.ServerProcess;
+import io.tidemark.pipeline.restore.start.ServerPrograms;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** One copy in a scratch directory, from its plan to its running server. Closing it removes both. */
+final class ScratchCopy implements AutoCloseable {
+    private static final Path ON_A_DISK = Path.of("/var/tmp");
+
+    private final CommandContext context;
+    private final RestoreOperation restore;
+    private final RehearsalRules rules;
+    private final Audience audience;
+    private final ScratchPlace place;
+
+    ScratchCopy(CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
+        ServerProcess.requireUnprivileged();
+        // A wrong setting is refused before anything is done.
+        var unused = ScratchSettings.of(ON_A_DISK, ON_A_DISK, rules.serverSettings());
+        this.context = context;
+        this.restore = restore;
+        this.rules = rules;
+        this.audience = audience;
+        Path parent = rules.directory() != null
+                ? rules.directory()
+                : Files.isWritable(ON_A_DISK) ? ON_A_DISK : TemporaryDirectory.writable();
+        this.place = ScratchPlace.create(parent, context.clock().instant(), audience::remark);
+    }
+
+    /** A copy that has reached its target. */
+    record Running(RestorePlan plan, long fileMillis, Recovered recovered, Instant since) {}
+
+    ScratchPlace place() {
+        return place;
+    }
+
+    ServerPrograms programs() {
+        return new ServerPrograms(
+                rules.programs(),
+                context.cluster().dataDirectory(),
+                System.getenv().getOrDefault("PATH", ""));
+    }
+
+    /** Plans the restore into the scratch directory, whatever directory the request names. */
+    RestorePlan plan(RestoreRequest request) {
+        RestorePlan plan = restore.plan(request.within(place.data(), place.tablespaces()));
+        if (request.target().kind() != RecoveryTarget.Kind.LATEST) {
+            plan.draft().stop().requireValidDatabases();
+        }
+        return plan;
+    }
+
+    /** Fails if this host cannot run the plan. Returns the server's program. */
+    Path requirePossible(RestorePlan plan) {
+        place.requireRoom(plan.bytesOnDisk());
+        return programs().server(plan.draft().backup().cluster().postgres());
+    }
+
+    /** Restores the files, starts the server, and returns when it has reached the target. */
+    Running recover(RestorePlan first, Path program, Consumer<RestorePlan> anew) {
+        audience.planned(first);
+        Instant begun = context.clock().instant();
+        RestorePlan plan = audience.during(
+                        "restore", progress -> restore.run(first, progress, anew.andThen(audience::planned)))
+                .plan();
+        long fileMillis =
+                Math.max(0, Duration.between(begun, context.clock().instant()).toMillis());
+        List<String> settings = ScratchSettings.of(place.root(), place.data(), rules.serverSettings());
+        Recovered recovered = audience.during(
+                "replay",
+                progress -> new RecoveryWatch(plan, context.clock(), context.files())
+                        .follow(
+                                () -> ScratchServer.launch(place, program, settings),
+                                server -> {
+                                    place.requireRoom(0);
+                                    return Optional.empty();
+                                },
+                                progress));
+        return new Running(plan, fileMillis, recovered, context.clock().instant());
+    }
+
+    ScratchServer logIn(Running running) {
+        String connection = context.cluster().connection();
+        List<String> roles = rules.role() != null
+                ? List.of(rules.role())
+                : Stream.of(
+                                "postgres",
+                                System.getProperty("user.name"),
+                                connection == null
+                                        ? null
+                                        : Conninfo.words(connection).get("user"))
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .toList();
+        return ScratchServer.open(place, running.plan(), context.postgres(), roles);
+    }
+
+    @Override
+    public void close() {
+        place.close();
+    }
+}

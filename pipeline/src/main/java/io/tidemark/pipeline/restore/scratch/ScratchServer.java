@@ -1,0 +1,187 @@
+package io.tidemark.pipeline.restore.scratch;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.Patience;
+import io.tidemark.pipeline.postgres.PostgresClient;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.start.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A server in a {@link ScratchPlace} that has reached its target. It trusts every session, because only the owner of the place can
+ * reach its socket.
+ */
+public final class ScratchServer {
+    /** A check of a large table is silent for hours. */
+    private static final Patience PATIENCE = new Patience(Duration.ofDays(30), Duration.ofDays(30));
+
+    private static final Duration TO_CLOSE = Duration.ofSeconds(5);
+    /** These win over the settings of databases and roles. No trigger fires, and no damaged page is passed over. */
+    private static final String SESSION =
+            "-c default_transaction_read_only=on -c session_replication_role=replica -c zero_damaged_pages=off -c ignore_checksum_failure=off -c standard_conforming_strings=on -c row_security=off";
+
+    private static final String SUPERUSERS =
+            "SELECT rolname FROM pg_catalog.pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid LIMIT 1";
+
+    private final ScratchPlace place;
+    private final RestorePlan plan;
+    private final PostgresClient client;
+    private final String superuser;
+
+    private ScratchServer(ScratchPlace place, RestorePlan plan, PostgresClient client, String superuser) {
+        this.place = place;
+        this.plan = plan;
+        this.client = client;
+        this.superuser = superuser;
+    }
+
+    /**
+     * Starts the server on the restored directory, and returns at once.
+     *
+     * @param settings from {@link ScratchSettings}
+     */
+    public static ServerProcess launch(ScratchPlace place, Path program, List<String> settings) {
+        try {
+            Files.writeString(place.root().resolve("pg_hba.conf"), "local all all trust\n");
+            Files.writeString(place.root().resolve("pg_ident.conf"), "");
+            // The restore leaves out a postgresql.conf that is a link.
+            if (Files.notExists(place.data().resolve("postgresql.conf"))) {
+                Files.writeString(place.data().resolve("postgresql.conf"), "");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> command =
+                new ArrayList<>(List.of(program.toString(), "-D", place.data().toString()));
+        settings.forEach(setting -> command.addAll(List.of("-c", setting)));
+        return ServerProcess.launch(command, place.data(), place.root().resolve("server.log"));
+    }
+
+    /**
+     * Finds a superuser in the server, which has ended its recovery.
+     *
+     * @param roles that may exist. Any of them will do that can log in, because it can read who is a superuser
+     */
+    public static ScratchServer open(ScratchPlace place, RestorePlan plan, PostgresClient client, List<String> roles) {
+        PostgresFailed first = null;
+        for (String role : roles) {
+            for (String database : List.of("postgres", "template1")) {
+                try {
+                    ScratchServer trial = new ScratchServer(place, plan, client, role);
+                    Optional<String> found = trial.in(
+                            database,
+                            "",
+                            session -> await(session.query(SUPERUSERS)).rows().stream()
+                                    .findFirst()
+                                    .map(row -> row.text(0)));
+                    return new ScratchServer(place, plan, client, found.orElse(role));
+                } catch (PostgresFailed refused) {
+                    first = first == null ? refused : first;
+                }
+            }
+        }
+        throw new PostgresFailed(
+                "the copy has recovered, but none of the roles " + String.join(", ", roles) + " can log in: "
+                        + requireNonNull(first).getMessage(),
+                "name one of its roles: --role NAME",
+                first);
+    }
+
+    /** Runs steps in a new session of the superuser, whose transactions are read-only. */
+    <T> T in(String database, Function<PostgresConnection, T> steps) {
+        return in(database, SESSION, steps);
+    }
+
+    private <T> T in(String database, String options, Function<PostgresConnection, T> steps) {
+        ConnectionSettings settings = ConnectionSettings.of(
+                Map.of(
+                        "host",
+                        place.root().toString(),
+                        "port",
+                        Integer.toString(ScratchSettings.PORT),
+                        "user",
+                        superuser,
+                        "dbname",
+                        "postgres",
+                        "options",
+                        options),
+                Map.of());
+        PostgresConnection session = await(client.connect(settings.withDatabase(database), SessionMode.SQL));
+        try {
+            return steps.apply(session.within(PATIENCE));
+        } finally {
+            awaitCleanUp(TO_CLOSE, session.close());
+        }
+    }
+
+    /** Returns the databases that came back with their data and accept connections. */
+    List<String> databases() {
+        String all =
+                "SELECT oid, datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY datname";
+        Function<PostgresConnection, List<QueryResult.Row>> reading = session -> awaitList(session.rows(all));
+        List<QueryResult.Row> rows;
+        try {
+            rows = in("postgres", reading);
+        } catch (PostgresFailed dropped) {
+            rows = in("template1", reading);
+        }
+        return rows.stream()
+                .filter(row -> !plan.databases().leftOut().containsKey(Long.valueOf(value(row, 0))))
+                .map(row -> value(row, 1))
+                .toList();
+    }
+
+    /** Returns a column that cannot be NULL. */
+    static String value(QueryResult.Row row, int column) {
+        return requireNonNull(row.text(column));
+    }
+
+    /** Returns a text as a constant of SQL. */
+    static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+
+    ScratchPlace place() {
+        return place;
+    }
+
+    /** Returns the variables with which PostgreSQL's programs connect to a database of this server. */
+    Map<String, String> variables(String database) {
+        return Map.of(
+                "PGHOST",
+                place.root().toString(),
+                "PGPORT",
+                Integer.toString(ScratchSettings.PORT),
+                "PGUSER",
+                superuser,
+                "PGDATABASE",
+                database,
+                "PGOPTIONS",
+                SESSION);
+    }
+
+    /** Returns the command with which a person connects. */
+    public String psql() {
+        return "psql -h " + ShellWord.of(place.root()) + " -p " + ScratchSettings.PORT + " -U "
+                + ShellWord.of(superuser) + " -d postgres";
+    }
+}

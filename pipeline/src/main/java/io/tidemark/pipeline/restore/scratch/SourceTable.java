@@ -1,0 +1,121 @@
+package io.tidemark.pipeline.restore.scratch;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.restore.scratch.ScratchServer.literal;
+import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * A table of a scratch server whose rows are taken out.
+ *
+ * @param name with its schema, quoted for SQL
+ * @param members the table itself, its partitions and the tables that inherit from it
+ * @param columns those that can be loaded again, for SQL: generated ones are left out
+ */
+record SourceTable(String database, String name, List<Member> members, String columns) {
+    private static final String MEMBERS = """
+  WITH RECURSIVE tree(oid, depth) AS (
+      SELECT %s::pg_catalog.oid, 0 UNION SELECT inhrelid, depth + 1 FROM pg_catalog.pg_inherits JOIN tree ON inhparent = tree.oid)
+  SELECT n.nspname, c.relname, c.relkind, c.relpersistence, coalesce(a.amname, '')
+  FROM (SELECT oid, min(depth) AS depth FROM tree GROUP BY oid) t
+  JOIN pg_catalog.pg_class c ON c.oid = t.oid
+  JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
+  LEFT JOIN pg_catalog.pg_am a ON a.oid = c.relam
+  WHERE c.relpersistence <> 't'
+  ORDER BY t.depth, c.oid""";
+
+    /**
+     * @param name with its schema, both always in double quotes. pg_dump then reads it as a name and not as a pattern
+     * @param kind as in {@code pg_class.relkind}
+     */
+    record Member(String name, String kind, String persistence, String method) {}
+
+    /**
+     * Finds a table in the only database that has it.
+     *
+     * @param databases where it may be
+     * @throws UsageError if there is none, or there are several
+     */
+    static SourceTable find(ScratchServer server, List<String> databases, WantedName wanted) {
+        String oid =
+                "SELECT c.oid FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = "
+                        + literal(String.valueOf(wanted.schema())) + " AND c.relname = "
+                        + literal(String.valueOf(wanted.name()));
+        List<SourceTable> found = new ArrayList<>();
+        for (String database : databases) {
+            server.in(
+                            database,
+                            session -> await(session.query(oid)).rows().stream()
+                                    .findFirst()
+                                    .map(row -> read(session, database, value(row, 0))))
+                    .ifPresent(found::add);
+        }
+        if (found.isEmpty()) {
+            throw new UsageError(
+                    "there is no table " + wanted + " at the target, in "
+                            + (databases.size() == 1 ? "database " : "the databases ") + String.join(", ", databases),
+                    "a name without a schema is one of public. If the table was dropped before the target, choose an earlier one: --before 'drop table "
+                            + wanted + "'");
+        }
+        if (found.size() > 1) {
+            throw new UsageError(
+                    "several databases have a table " + wanted + ": "
+                            + found.stream().map(SourceTable::database).collect(Collectors.joining(", ")),
+                    "name one: --database NAME");
+        }
+        return found.get(0);
+    }
+
+    private static SourceTable read(PostgresConnection session, String database, String oid) {
+        List<Member> members = awaitList(session.rows(MEMBERS.formatted(oid))).stream()
+                .map(row -> new Member(
+                        quoted(value(row, 0)) + "." + quoted(value(row, 1)),
+                        value(row, 2),
+                        value(row, 3),
+                        value(row, 4)))
+                .toList();
+        String columns = awaitList(session.rows("SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = " + oid
+                        + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum"))
+                .stream()
+                .map(row -> quoted(value(row, 0)))
+                .collect(Collectors.joining(", "));
+        if (members.isEmpty()) {
+            throw new RefusedForSafety("a temporary table has no rows in a backup");
+        }
+        return new SourceTable(database, members.get(0).name(), members, columns);
+    }
+
+    private static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /** Fails unless the backup has all rows of the table. */
+    void requireStored() {
+        for (Member member : members) {
+            if (!member.kind().equals("r") && !member.kind().equals("p")) {
+                throw new RefusedForSafety(
+                        member.name() + " is "
+                                + (member.kind().equals("f")
+                                        ? "a foreign table, whose rows are on another server"
+                                        : "not a table"),
+                        "name the tables that have the rows, or look at the copy yourself: tidemark rehearse --keep");
+            }
+            if (member.kind().equals("r") && member.persistence().equals("u")) {
+                throw new RefusedForSafety(
+                        member.name() + " is unlogged: its rows are in no backup, and recovery has emptied it");
+            }
+        }
+    }
+
+    boolean isEncrypted() {
+        return members.stream().anyMatch(member -> member.method().startsWith("tde_heap"));
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * A restored copy that lives for one command, and what commands do with it: check it, or take tables out of it.
+ * Start with {@link io.tidemark.pipeline.restore.scratch.ScratchServer}; {@code ScratchPlace} removes it, even after kill -9.
+ * Flow: ScratchPlace -> a restore -> ScratchServer -> Amcheck and SqlCheck, or TableExport.
+ * Never lets the server listen on the network, or use a path of the origin.
+ * Source: docs/rehearse.md.
+ */
+@NullMarked
+package io.tidemark.pipeline.restore.scratch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,184 @@
+package io.tidemark.pipeline.restore.start;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.OwnSession;
+import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.sinks.local.FileOwner;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import reactor.core.publisher.Mono;
+
+/** A PostgreSQL server that this process has started. It goes on running when this process ends. Blocks. */
+public final class ServerProcess {
+    private static final int TAIL_BYTES = 64 << 10;
+    private static final int SHOWN_LINES = 12;
+    private static final int PORT_LINE = 3;
+    private static final int SOCKET_LINE = 4;
+    private static final int STATUS_LINE = 7;
+    private static final Pattern REPLAYING = Pattern.compile("startup +(?:recovering|waiting for) ([0-9A-F]{24})");
+
+    private final Process starter;
+    private final Path data;
+    private final Path log;
+    private final long logBegin;
+
+    private ServerProcess(Process starter, Path data, Path log, long logBegin) {
+        this.starter = starter;
+        this.data = data;
+        this.log = log;
+        this.logBegin = logBegin;
+    }
+
+    /**
+     * Starts the server, and returns at once.
+     *
+     * @param command the server itself, or a program that starts it and ends
+     * @param log gets the output of the command appended
+     */
+    public static ServerProcess launch(List<String> command, Path data, Path log) {
+        try {
+            requireUnprivileged();
+            if (Files.notExists(log)) {
+                Files.createFile(
+                        log, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+            long begin = Files.size(log);
+            Process starter = OwnSession.of(command)
+                    .directory(data.toFile())
+                    .redirectInput(Path.of("/dev/null").toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
+            return new ServerProcess(starter, data, log, begin);
+        } catch (IOException e) {
+            throw new PostgresFailed("cannot start PostgreSQL on '" + data + "': " + SystemWords.of(e), e);
+        }
+    }
+
+    /** Fails if this process is root's, because PostgreSQL would refuse to start. */
+    public static void requireUnprivileged() {
+        try {
+            if (FileOwner.ofThisProcess() == 0) {
+                throw new UsageError(
+                        "PostgreSQL does not run as root, and this command starts a server",
+                        "run it as PostgreSQL's user: sudo -u postgres tidemark …");
+            }
+        } catch (IOException notKnown) {
+            // PostgreSQL says it itself then.
+        }
+    }
+
+    public Path data() {
+        return data;
+    }
+
+    public Path log() {
+        return log;
+    }
+
+    boolean isRunning() {
+        return starter.isAlive() || postmaster().isPresent();
+    }
+
+    private Optional<Long> postmaster() {
+        try {
+            return RunningServer.on(data);
+        } catch (IOException | RefusedForSafety beingWritten) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether the server accepts connections. A hot standby does so during its recovery too. */
+    boolean isReady() {
+        return pidLine(STATUS_LINE).equals("ready");
+    }
+
+    /** Returns the port; empty before the server has written it down. */
+    public String port() {
+        return pidLine(PORT_LINE);
+    }
+
+    /** Returns the directory of the first Unix socket; empty if there is none. */
+    public String socketDirectory() {
+        return pidLine(SOCKET_LINE);
+    }
+
+    private String pidLine(int index) {
+        try {
+            String[] lines = new String(Files.readAllBytes(data.resolve("postmaster.pid")), StandardCharsets.UTF_8)
+                    .split("\n", -1);
+            return lines.length > index ? lines[index].strip() : "";
+        } catch (IOException none) {
+            return "";
+        }
+    }
+
+    /** Returns the segment that the title of the startup process names; empty if {@code update_process_title} is off. */
+    Optional<WalSegmentName> replaying() {
+        return postmaster().flatMap(ProcessHandle::of).stream()
+                .flatMap(ProcessHandle::children)
+                .map(child -> REPLAYING.matcher(tail(Path.of("/proc", Long.toString(child.pid()), "cmdline"), 0)))
+                .filter(Matcher::find)
+                .map(title -> title.group(1))
+                .filter(WalSegmentName::isName)
+                .map(WalSegmentName::parse)
+                .findFirst();
+    }
+
+    /** Asks the server for a fast shutdown, and returns at once. */
+    void stop() {
+        postmaster().ifPresent(pid -> {
+            try {
+                awaitDone(Mono.fromFuture(new ProcessBuilder("/bin/sh", "-c", "kill -INT " + pid)
+                        .start()
+                        .onExit()));
+            } catch (IOException e) {
+                ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
+            }
+        });
+    }
+
+    /** Returns the end of what the server has logged since its start. With {@code logging_collector}, it continues in {@code log}. */
+    List<String> lastLines() {
+        String text = tail(log, logBegin);
+        if (text.contains("logging collector")) {
+            text += newestCollected().map(file -> tail(file, 0)).orElse("");
+        }
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        return lines.subList(Math.max(0, lines.size() - SHOWN_LINES), lines.size());
+    }
+
+    private Optional<Path> newestCollected() {
+        try (Stream<Path> files = Files.list(data.resolve("log"))) {
+            return files.max(Comparator.comparingLong(file -> file.toFile().lastModified()));
+        } catch (IOException elsewhere) {
+            return Optional.empty();
+        }
+    }
+
+    private static String tail(Path file, long begin) {
+        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
+            channel.position(Math.max(begin, channel.size() - TAIL_BYTES));
+            return new String(Channels.newInputStream(channel).readNBytes(TAIL_BYTES), StandardCharsets.UTF_8);
+        } catch (IOException gone) {
+            return "";
+        }
+    }
+}

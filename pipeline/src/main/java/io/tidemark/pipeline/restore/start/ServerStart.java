@@ -1,0 +1,200 @@
+package io.tidemark.pipeline.restore.start;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.PostgresClient;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.QueryResult;
+import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.server.StartCommand;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** {@code restore --start}: starts the restored server with its own configuration, and leaves it running. */
+public final class ServerStart {
+    /** The port of a copy, beside an origin that has the default. */
+    private static final int PORT_OF_COPIES = 5433;
+
+    private static final List<String> LOGIN_KEYWORDS = List.of("user", "passfile", "dbname");
+    private static final Set<String> THIS_HOST = Set.of("localhost", "127.0.0.1", "::1");
+    private static final Set<String> LOGIN_VARIABLES = Set.of("HOME", "PGUSER", "PGPASSWORD", "PGPASSFILE");
+
+    private final StartCommand command;
+    private final ServerPrograms programs;
+    private final @Nullable Integer port;
+    private final @Nullable Path log;
+
+    /** Found before {@code --in-place} renames the directory that tells it. */
+    private @Nullable Path program;
+
+    /**
+     * @param port null for the configured one, or for 5433 if the server is a copy
+     * @param log null for {@code server.log} in the data directory
+     */
+    public ServerStart(StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log) {
+        this.command = command;
+        this.programs = programs;
+        this.port = port;
+        this.log = log;
+    }
+
+    /**
+     * How to log in to a server that pauses at its target, which it tells only to a session.
+     *
+     * @param connection that of the cluster; its role, password file and database are used, and its host if that is this one
+     */
+    public record Access(PostgresClient client, String connection, Map<String, String> environment) {}
+
+    /** A server that has reached its target, and runs. */
+    public record Started(@Json.Inline Recovered recovered, int port, Path log) {}
+
+    /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
+    public void requirePossible(RestorePlan plan) {
+        ServerProcess.requireUnprivileged();
+        Path parent = log == null ? null : log.getParent();
+        if (log != null
+                && (Files.isDirectory(log) || !Files.isWritable(Files.exists(log) || parent == null ? log : parent))
+                && !plan.directory().equals(parent)) {
+            throw new UsageError("--log '" + log + "' cannot be written");
+        }
+        var unused = words(plan);
+        // A cluster that is replaced may still run, and have the port.
+        if (plan.request().onto() == RestoreRequest.Onto.NOTHING) {
+            port(plan).ifPresent(ServerStart::requireFree);
+        }
+    }
+
+    private Optional<Integer> port(RestorePlan plan) {
+        boolean isCopy = plan.request().lineage() == RestoreRequest.Lineage.COPY
+                && command.debian(plan.directory()).isEmpty();
+        return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(PORT_OF_COPIES) : Optional.empty());
+    }
+
+    private static void requireFree(int port) {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            probe.setReuseAddress(true);
+        } catch (IOException e) {
+            throw new RefusedForSafety(
+                    "the restored server cannot listen on port " + port + ": " + SystemWords.of(e),
+                    "give it another one: --port N",
+                    e);
+        }
+    }
+
+    private List<String> words(RestorePlan plan) {
+        Path data = plan.directory();
+        Optional<List<String>> debian = command.debian(data);
+        if (debian.isPresent()) {
+            if (port != null) {
+                throw new UsageError(
+                        "--port has no meaning here: '" + data + "' is started by " + String.join(" ", debian.get()));
+            }
+            return debian.get();
+        }
+        // A data_directory in the restored configuration would lead to the origin.
+        if (program == null) {
+            program = programs.server(plan.draft().backup().cluster().postgres());
+        }
+        List<String> words =
+                new ArrayList<>(List.of(program.toString(), "-D", data.toString(), "-c", "data_directory=" + data));
+        port(plan).ifPresent(number -> words.addAll(List.of("-p", number.toString())));
+        if (!plan.hasConfiguration()) {
+            String file = StartCommand.usedBefore(data)
+                    .orElseThrow(() -> new UsageError(
+                            "--start: the backup has no postgresql.conf, and none is known for '" + data + "'",
+                            "restore without --start, and start the server with its configuration"));
+            words.addAll(List.of("-c", "config_file=" + file));
+        }
+        return words;
+    }
+
+    /** Starts the server of a restore that has been carried out, and returns when it has reached the target. */
+    public Started run(RestorePlan plan, RecoveryWatch watch, Access access, Progress progress) {
+        Path file = log == null ? plan.directory().resolve("server.log") : log;
+        List<String> words = words(plan);
+        AtomicReference<ServerProcess> started = new AtomicReference<>();
+        boolean pauses = plan.request().action() == RestoreRequest.Action.PAUSE;
+        Recovered recovered = watch.follow(
+                () -> started.updateAndGet(none -> ServerProcess.launch(words, plan.directory(), file)),
+                server -> pauses && server.isReady() ? paused(server, access) : Optional.empty(),
+                progress);
+        String number = requireNonNull(started.get()).port();
+        if (number.isEmpty()) {
+            throw new PostgresFailed(
+                    "PostgreSQL has reached the target, and has ended since then", "its log is " + file);
+        }
+        return new Started(recovered, Integer.parseInt(number), file);
+    }
+
+    private static Optional<Lsn> paused(ServerProcess server, Access access) {
+        PostgresConnection session;
+        try {
+            session = await(access.client().connect(login(server, access), SessionMode.SQL));
+        } catch (PostgresFailed refused) {
+            if (!server.isReady()) {
+                return Optional.empty();
+            }
+            throw new PostgresFailed(
+                    "the server runs, but only a session can tell whether it has paused at the target: "
+                            + refused.getMessage(),
+                    "ask it yourself: SELECT pg_get_wal_replay_pause_state()",
+                    refused);
+        }
+        try {
+            QueryResult.Row row = await(
+                            session.query(
+                                    "SELECT CASE WHEN pg_is_in_recovery() THEN pg_get_wal_replay_pause_state() END, pg_last_wal_replay_lsn()"))
+                    .single();
+            return "paused".equals(row.text(0))
+                    ? Optional.ofNullable(row.text(1)).map(Lsn::parse)
+                    : Optional.empty();
+        } finally {
+            awaitCleanUp(Duration.ofSeconds(5), session.close());
+        }
+    }
+
+    /** Takes nothing from the cluster's connection or from the environment that could lead to another server. */
+    private static ConnectionSettings login(ServerProcess server, Access access) {
+        Map<String, String> words = new TreeMap<>(Conninfo.words(access.connection()));
+        // The password file has the password under the host of the connection.
+        String host = words.getOrDefault("host", "");
+        words.keySet().retainAll(LOGIN_KEYWORDS);
+        words.putAll(Map.of(
+                "host",
+                THIS_HOST.contains(host)
+                        ? host
+                        : server.socketDirectory().isEmpty() ? "127.0.0.1" : server.socketDirectory(),
+                "port",
+                server.port(),
+                "sslmode",
+                "disable"));
+        Map<String, String> variables = new TreeMap<>(access.environment());
+        variables.keySet().retainAll(LOGIN_VARIABLES);
+        return ConnectionSettings.of(words, variables);
+    }
+}
