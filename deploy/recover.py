@@ -14,6 +14,8 @@ It was written from docs/FORMAT.md alone, which explains everything that this pr
 Every byte in OUT has been authenticated, and the program needs the same memory for objects of any size. But only at the
 end it knows whether the object was complete and has the right size and SHA-256. SO OUT IS ONLY GOOD IF THE EXIT CODE IS 0.
 
+If NAME is corrupt and has a second object (NAME.again.DIGEST, from archive-push or verify --repair), that one is read.
+
 A pack is written as its chunks, one after the other, and then its index (JSON lines, from the offset `index` in the
 facts on). --facts writes an object's facts instead of its content. If the recovery key is encrypted, the program asks
 for its passphrase, or reads it from the first line of the file in --passphrase-file.
@@ -440,8 +442,7 @@ class SealedObject:
                 pass
         raise Refused(
             INTEGRITY,
-            f"{name} is foreign: it opens under none of {len(keys)} keys (damaged, forged, renamed or another "
-            f"cluster's). HINT: look for {name}.again.*",
+            f"{name} is corrupt or foreign: it was changed, forged or renamed, or it is another cluster's",
         )
 
     def segment(self, number):
@@ -564,6 +565,51 @@ def write_file(sealed, facts, frames):
         )
 
 
+# ---- second objects, which stand in for a corrupt one
+
+
+def second_names(root: str, name: str) -> list[str]:
+    """Returns the names of the form NAME.again.DIGEST."""
+    directory, _, file = name.rpartition("/")
+    try:
+        files = os.listdir(os.path.join(root, directory))
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    return sorted(name + found[len(file) :] for found in files if re.fullmatch(re.escape(file) + r"\.again\.[0-9a-f]{16}", found))
+
+
+def open_sound(root: str, name: str, cluster: str, keys: list[bytes]) -> SealedObject:
+    """Opens an object and authenticates all of it."""
+    sealed = SealedObject(open_below(root, name), name, cluster, keys)
+    for _ in sealed.read(0, sealed.plain_length()):
+        pass
+    return sealed
+
+
+def open_object(root: str, name: str, cluster: str, keys: list[bytes]) -> SealedObject:
+    """Opens an object, or its second object if it is corrupt or gone. That is decided before the first byte is written."""
+    seconds = second_names(root, name)
+    if not seconds:
+        return SealedObject(open_below(root, name), name, cluster, keys)
+    try:
+        return open_sound(root, name, cluster, keys)
+    except (Refused, FileNotFoundError) as why:
+        contents = {}
+        for second in seconds:
+            try:
+                sealed = open_sound(root, second, cluster, keys)
+                contents[read_facts(sealed)[0]["sha256"]] = sealed
+            except Refused as e:
+                note(f"passed over: {e}")
+        if len(contents) > 1:
+            raise Refused(INTEGRITY, f"{name} cannot be used, and {len(contents)} different files lie beside it") from None
+        if not contents:
+            raise
+        (sealed,) = contents.values()
+        note(f"{why}: {sealed.name} is read instead")
+        return sealed
+
+
 # ---- the command
 
 
@@ -607,8 +653,7 @@ def recover(options):
         opener = RecoveryKey(options.recovery_key, options.passphrase_file)
     cluster = read_marker(options.root_directory)
     keys = open_keyset(options.root_directory, cluster, opener, options.root)
-    descriptor = open_below(options.root_directory, options.name)
-    sealed = SealedObject(descriptor, options.name, cluster, keys)
+    sealed = open_object(options.root_directory, options.name, cluster, keys)
     facts, text, frames = read_facts(sealed)
     if options.facts:
         write_all(text + b"\n")

@@ -175,6 +175,18 @@ groups:
             Run `tidemark rehearse`. `tidemark daemon status` says why the scheduled one did not run; the service's log says if it could
             record nothing.
 
+      - alert: TidemarkRepositoryDamaged
+        expr: tidemark_damaged_objects > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Backups or WAL of {{ $labels.cluster }} are damaged in {{ $labels.repository }}"
+          description: >-
+            An object that a kept backup or a recovery needs is corrupt or missing. Some backups or times cannot be restored from this repository.
+          action: >-
+            Run `tidemark backup` now. `tidemark verify` says what is lost, and `tidemark verify --repair` takes the objects from another repository.
+
       - alert: TidemarkRecoverableOld
         expr: >-
           time() - tidemark_recoverable_until_timestamp_seconds > 3600

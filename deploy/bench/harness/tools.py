@@ -63,6 +63,14 @@ class Tool:
         """The most that it has taken so far, in bytes."""
         return 0
 
+    def backup(self) -> str:
+        """Returns the command that takes a full backup."""
+        raise NotImplementedError
+
+    def verify(self) -> str:
+        """Returns the command that reads the whole repository back."""
+        raise NotImplementedError
+
     def forget(self):
         """What was fetched ahead for the last run is of no use to the next one."""
 
@@ -128,6 +136,9 @@ class Tidemark(Tool):
 
     def restore(self, target):
         return self._shell("--config", self.configuration, "restore", "--to", target)
+
+    def verify(self) -> str:
+        return self._shell("--config", self.configuration, "verify")
 
 
 class TidemarkDaemon(Tidemark):
@@ -297,3 +308,6 @@ class PgBackRest(Tool):
 
     def restore(self, target):
         return self._of_stanza(f"--pg1-path={target}", "restore")
+
+    def verify(self) -> str:
+        return self._of_stanza("verify")

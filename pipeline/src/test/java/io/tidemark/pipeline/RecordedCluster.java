@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -178,6 +179,19 @@ final class RecordedCluster {
         Ended ended = run(words);
         assertThat(ended.code()).as(ended.said()).isZero();
         return ended;
+    }
+
+    /** Runs an operation with the context of a command. */
+    <T> T with(Function<CommandContext, T> operation) {
+        CommandContext context = Wiring.context(
+                new GlobalOptions(null, settings, null, GlobalOptions.Verbosity.QUIET),
+                Console.standard(Map.of(), GlobalOptions.Verbosity.QUIET),
+                Contract.TABLE);
+        try {
+            return operation.apply(context);
+        } finally {
+            context.settle();
+        }
     }
 
     /** Runs a command in this process. */

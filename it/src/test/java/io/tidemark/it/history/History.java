@@ -60,6 +60,7 @@ final class History {
         production.outage(null);
         archiveEverything();
         Backups.requireHolds(this);
+        Rot.verify(this);
         new Restores(this).copy(Target.latest(this));
     }
 

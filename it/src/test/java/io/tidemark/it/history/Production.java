@@ -102,7 +102,7 @@ final class Production implements AutoCloseable {
         return "kms";
     }
 
-    private void give(Path path) {
+    void give(Path path) {
         environment.scratch().account().give(path);
     }
 

@@ -16,7 +16,7 @@ record Promises(List<Window> windows, List<Backup> backups) {
     /** The recovery window of one repository. */
     record Window(Instant from, Instant until) {}
 
-    /** @param kept whether it is complete and has not expired */
+    /** @param kept whether it is complete, not damaged, and has not expired */
     record Backup(String repository, String label, boolean kept) {}
 
     static Promises of(History history) throws IOException {
@@ -39,7 +39,9 @@ record Promises(List<Window> windows, List<Backup> backups) {
                     backups.add(new Backup(
                             repository.get("repository").getAsString(),
                             backup.get("label").getAsString(),
-                            backup.get("state").getAsString().equals("complete") && !backup.has("expires")));
+                            backup.get("state").getAsString().equals("complete")
+                                    && !backup.has("expires")
+                                    && !backup.get("damaged").getAsBoolean()));
                 }
             }
         }

@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 final class Restores {
     private static final Pattern TABLESPACE_HINT = Pattern.compile("--tablespace-map (/[^=\\s]+|pg_wal)=");
 
+    private static final Pattern MOVE_HINT = Pattern.compile("if no server needs them, move '([^']+)' away");
+
     private final History history;
     private final Production production;
 
@@ -191,7 +193,7 @@ final class Restores {
     }
 
     /**
-     * Runs a restore. If it asks for a timeline or for the place of a tablespace, it gets the answer that a user would give.
+     * Runs a restore. If it asks for a timeline, or for the place of a tablespace or room there, it gets the answer that a user would give.
      *
      * @param directories what a refusal must leave as it is
      * @param place returns where a tablespace shall go
@@ -200,6 +202,12 @@ final class Restores {
     private boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
             throws IOException {
         boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history));
+        // The history file of a promotion may be archived while the WAL before it still waits. Then the archive has no
+        // clean end.
+        boolean mayMeetAGap = history.production().outage() == Production.Outage.ARCHIVING
+                && target.words().isEmpty()
+                && !options.contains("--in-place")
+                && !options.contains("--delta");
         List<String> words = new ArrayList<>(List.of("restore"));
         words.addAll(options);
         Map<Path, String> before = listing(directories);
@@ -212,12 +220,18 @@ final class Restores {
             }
             assertThat(listing(directories)).as("the files after a refusal").isEqualTo(before);
             Matcher tablespace = TABLESPACE_HINT.matcher(outcome.errors());
+            Matcher inTheWay = MOVE_HINT.matcher(outcome.errors());
             if (tablespace.find() && words.stream().noneMatch(word -> word.startsWith(tablespace.group(1) + "="))) {
                 words.addAll(List.of("--tablespace-map", tablespace.group(1) + "=" + place.apply(tablespace.group(1))));
+            } else if (inTheWay.find()) {
+                Path files = Path.of(inTheWay.group(1));
+                Files.move(files, production.cluster().directory().resolve(production.newName("moved")));
+                before = listing(directories);
             } else if (outcome.errors().contains("--timeline") && !words.contains("--timeline")) {
                 words.addAll(List.of("--timeline", Long.toString(target.timeline())));
             } else {
-                assertThat(mustSucceed)
+                assertThat(mustSucceed
+                                && !(mayMeetAGap && outcome.errors().contains("missing on the way to the target")))
                         .as("info calls this target recoverable: %s", target.expected())
                         .isFalse();
                 return false;
@@ -278,6 +292,8 @@ final class Restores {
                         .isEqualTo("on true");
             }
             return commit;
+        } catch (SQLException lost) {
+            throw new SQLException(lost.getMessage() + "\n" + server.lastLog(), lost);
         }
     }
 

@@ -21,6 +21,8 @@ enum Step {
     COPY(3, history -> history.layout().hasSecondRepository(), Backups::copy),
     REPAIR(1, history -> true, Backups::repair),
 
+    VERIFY(2, history -> true, Rot::verify),
+    DAMAGE(2, History::isHealthy, Rot::damage),
     CRASH(1, history -> true, Accidents::crash),
     PROMOTE(3, Accidents::mayPromote, Accidents::promote),
     FAIL_OVER(1, History::isHealthy, Accidents::failOver),

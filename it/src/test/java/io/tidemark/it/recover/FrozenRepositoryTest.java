@@ -151,11 +151,11 @@ class FrozenRepositoryTest {
     }
 
     @Test
-    void foreignObject_isReportedByRecoverPy() {
+    void foreignObject_isReportedByRecoverPy_whichReadsTheSecondObject() {
         Python.Outcome outcome = Python.forRecover().recover(Frozen.ROOT, Frozen.foreign(), "--key", Frozen.KEY);
 
-        assertThat(outcome.code()).isEqualTo(4);
-        assertThat(outcome.err()).contains("foreign");
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        assertThat(outcome.err()).contains("foreign", ".again.", "is read instead");
     }
 
     @Test

@@ -61,6 +61,26 @@ class RecoverTest {
     }
 
     @Test
+    void objectThatIsCorruptInTheMiddle_isReadFromItsSecondObject_unlessThereAreTwoContents() {
+        byte[] file = noise(300_000);
+        root.put(NAME, file);
+        root.put(NAME + ".again.0123456789abcdef", file);
+        byte[] sealed = TestRoot.read(root.object(NAME));
+        sealed[200_000] ^= 1;
+        TestRoot.write(root.object(NAME), sealed);
+        TestRoot.write(root.object(NAME + ".again.0000000000000000"), noise(100));
+
+        Python.Outcome healed = python.recover(root.directory(), NAME, "--key", root.keyFile());
+        root.put(NAME + ".again.ffffffffffffffff", noise(10));
+        Python.Outcome twice = python.recover(root.directory(), NAME, "--key", root.keyFile());
+
+        assertThat(healed.code()).as(healed.err()).isZero();
+        assertThat(healed.bytes()).isEqualTo(file);
+        assertThat(twice.code()).isEqualTo(4);
+        assertThat(twice.bytes()).isEmpty();
+    }
+
+    @Test
     void key_inHexOrEncryptedPem_isAccepted() {
         byte[] file = noise(1000);
         root.put(NAME, file);

@@ -165,35 +165,7 @@ final class AbsenceProof {
 
     /** Returns the segment that an object belongs to, whatever its form. */
     private static Optional<WalSegmentName> segmentOf(ObjectName name) {
-        return ObjectNames.parse(name).flatMap(AbsenceProof::segmentOf);
-    }
-
-    private static Optional<WalSegmentName> segmentOf(CatalogName name) {
-        return switch (name.kind()) {
-            case SEGMENT -> Optional.of(((CatalogName.Segment) name).segment());
-            case PARTIAL -> Optional.of(((CatalogName.Partial) name).segment());
-            case AS_FOUND -> Optional.of(((CatalogName.AsFound) name).segment());
-            case BACKUP_HISTORY -> Optional.of(((CatalogName.BackupHistory) name).segment());
-            case AGAIN -> segmentOf(((CatalogName.Again) name).original());
-            case MARKER,
-                    GENERATION,
-                    HISTORY,
-                    RIVAL,
-                    STREAM_PIECE,
-                    CAPTURE,
-                    CAPTURE_KEYS,
-                    INTENT,
-                    PACK,
-                    MANIFEST,
-                    TOMBSTONE,
-                    TOMBSTONE_DECISION,
-                    HOLD,
-                    REHEARSAL,
-                    HOLD_CHANGE,
-                    TIMELINE_MARK,
-                    EXPIRED_WAL,
-                    INDEX -> Optional.empty();
-        };
+        return ObjectNames.parse(name).map(CatalogName::walSegment);
     }
 
     private static Optional<TimelineId> historyOf(ObjectName name) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -127,7 +128,7 @@ public final class AsFoundConversion implements AutoCloseable {
                                                 .verified(normal)
                                                 .map(facts -> facts.sha256().equals(sha256))
                                                 .onErrorResume(ObjectMissing.class, missing -> Mono.just(false))
-                                                .onErrorResume(FoundFile::isNoSoundObject, damage -> Mono.just(false)),
+                                                .onErrorResume(Unreadable::isDamaged, damage -> Mono.just(false)),
                                         1)
                                 .next()));
     }

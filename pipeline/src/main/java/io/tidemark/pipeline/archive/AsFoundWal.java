@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -78,7 +79,7 @@ final class AsFoundWal implements AutoCloseable {
 
     /** Reads the facts of such an object. */
     Mono<AsFoundSegment> found(CatalogName name) {
-        return repository.objects().facts(name.objectName()).map(facts -> AsFoundSegment.of(name, facts));
+        return repository.objects().exactly().facts(name.objectName()).map(facts -> AsFoundSegment.of(name, facts));
     }
 
     /**
@@ -105,7 +106,10 @@ final class AsFoundWal implements AutoCloseable {
     }
 
     private Flux<ByteBuf> stored(AsFoundSegment found) {
-        return repository.objects().file(found.objectName(), found.size().bytes(), facts -> {});
+        return repository
+                .objects()
+                .exactly()
+                .file(found.objectName(), found.size().bytes(), facts -> {});
     }
 
     /** Returns the history of the segment's timeline. */
@@ -173,7 +177,12 @@ final class AsFoundWal implements AutoCloseable {
 
         <T> Mono<T> unless(ObjectName name, Mono<T> used) {
             return used.onErrorResume(KeysFailed.class, why -> Mono.fromRunnable(() -> closed.put(name, why)))
-                    .onErrorResume(FoundFile::isNoSoundObject, why -> Mono.fromRunnable(() -> damaged.put(name, why)));
+                    .onErrorResume(
+                            Unreadable::isDamaged,
+                            why -> repository
+                                    .objects()
+                                    .met(name)
+                                    .then(Mono.fromRunnable(() -> damaged.put(name, why))));
         }
 
         void tell(AsFoundSegment used) {

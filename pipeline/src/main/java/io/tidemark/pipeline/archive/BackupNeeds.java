@@ -63,7 +63,7 @@ final class BackupNeeds {
 
     private boolean isPassedOver(Throwable error) {
         return unreadable == Unreadable.PASSED_OVER
-                && (error instanceof NotInThisVersion || FoundFile.isNoSoundObject(error));
+                && (error instanceof NotInThisVersion || io.tidemark.pipeline.catalog.Unreadable.isDamaged(error));
     }
 
     /**

@@ -1,10 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectName;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
@@ -19,9 +16,4 @@ import reactor.core.publisher.Mono;
  * @param history of the file's timeline
  */
 record FoundFile(
-        String repository, ObjectName object, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {
-    /** Returns whether the error says that an object is damaged or forged, and not that it could not be read. */
-    static boolean isNoSoundObject(Throwable error) {
-        return error instanceof ForeignObject || error instanceof IntegrityFailed || error instanceof DamagedObject;
-    }
-}
+        String repository, ObjectName object, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {}

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -71,7 +72,18 @@ final class RepositorySearch {
     Mono<Answer> run() {
         return deliverIfFound()
                 .switchIfEmpty(Mono.defer(
-                        () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request).run()));
+                        () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request).run()))
+                .flatMap(answer -> answer instanceof Answer.InDoubt
+                        ? deliverInherited().defaultIfEmpty(answer)
+                        : Mono.just(answer));
+    }
+
+    private Mono<Answer> deliverInherited() {
+        return request.file() instanceof WalFileName.History history
+                        && request.branch().sha256Of(history.toString()).isEmpty()
+                ? InheritedHistory.of(repository.objects(), origin.system(), history.timeline())
+                        .flatMap(found -> deliver(found.object(), found::content))
+                : Mono.empty();
     }
 
     /** Looks for the file without a proof of absence. Empty if the file was not found; it may still exist. */
@@ -106,12 +118,12 @@ final class RepositorySearch {
                 .transform(inTurn(
                         name -> repository
                                 .objects()
+                                .exactly()
                                 .facts(name)
                                 .filter(facts -> facts.sha256().equals(sha256))
                                 .flatMap(facts -> fetch(name))
                                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
-                                .onErrorResume(
-                                        FoundFile::isNoSoundObject, why -> Mono.fromRunnable(() -> damaged.set(why))),
+                                .onErrorResume(Unreadable::isDamaged, why -> Mono.fromRunnable(() -> damaged.set(why))),
                         1))
                 .next()
                 .switchIfEmpty(Mono.fromSupplier(() -> missingOfBranch(sha256, damaged.get())));
@@ -144,11 +156,12 @@ final class RepositorySearch {
     private Mono<Answer> deliverFrom(ObjectName name) {
         return fetch(name)
                 .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
-                .onErrorResume(FoundFile::isNoSoundObject, damage -> deliverGoodCopyOf(name, damage));
+                .onErrorResume(Unreadable::isDamaged, damage -> deliverGoodCopyOf(name, damage));
     }
 
     private Mono<Answer> fetch(ObjectName name) {
-        return deliver(name, () -> repository.objects().file(name, limitBytes(), facts -> accept(name, facts)));
+        return deliver(
+                name, () -> repository.objects().exactly().file(name, limitBytes(), facts -> accept(name, facts)));
     }
 
     private Mono<Answer> deliver(ObjectName name, Supplier<Flux<ByteBuf>> plaintext) {
@@ -232,7 +245,7 @@ final class RepositorySearch {
                         + contents + " different files lie beside it"));
             }
             if (contents == 0) {
-                return Mono.error(damage);
+                return repository.objects().met(normal).then(Mono.error(damage));
             }
             events.report(Event.of(ArchiveEvent.FOREIGN_READ)
                     .with("object", normal)
@@ -248,7 +261,7 @@ final class RepositorySearch {
                         .objects()
                         .verified(name)
                         .map(facts -> new GoodCopy(name, facts.sha256()))
-                        .onErrorResume(FoundFile::isNoSoundObject, damage -> Mono.empty()),
+                        .onErrorResume(Unreadable::isDamaged, damage -> Mono.empty()),
                 1));
     }
 

@@ -19,8 +19,6 @@ import io.tidemark.pipeline.backup.pack.Spill;
 import io.tidemark.pipeline.backup.pack.Tally;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
-import io.tidemark.pipeline.backup.parent.IndexRoom;
-import io.tidemark.pipeline.backup.parent.ParentSearch;
 import io.tidemark.pipeline.backup.source.Piece;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
 import io.tidemark.pipeline.backup.source.SourceFailure;
@@ -37,6 +35,7 @@ import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
 import java.io.IOException;
@@ -66,8 +65,6 @@ import reactor.core.publisher.Mono;
  * <p>The steps follow each other, on changing threads. Closing the run frees everything, at any moment.
  */
 public final class BackupRun implements AutoCloseable {
-    /** How often another parent is chosen because somebody began to remove the one that was found. */
-    private static final int MOST_CHOICES = 5;
 
     private final BackupParts parts;
     private final BackupSettings settings;
@@ -220,32 +217,10 @@ public final class BackupRun implements AutoCloseable {
     }
 
     private Mono<Void> chooseParent(BackedUpCluster origin) {
-        return Mono.defer(() -> {
-                    ParentSearch search = new ParentSearch(
-                            origin,
-                            targets.remaining().stream()
-                                    .map(BackupTarget::objects)
-                                    .toList(),
-                            new IndexRoom(settings.indexBytes(), settings.spillDirectory(), parts.files()));
-                    return choose(search, MOST_CHOICES);
-                })
+        return new ParentChoice(parts, targets, intents, origin)
+                .choose(label.time())
                 .doOnNext(this::buildOn)
                 .then();
-    }
-
-    /**
-     * Puts an intent that names what was found, and only then asks whether that is to be removed. A process that removes backups first marks them
-     * and then looks for intents, so one of the two sees the other.
-     */
-    private Mono<EarlierPages> choose(ParentSearch search, int most) {
-        Instant now = label.time();
-        Mono<EarlierPages> searched = most == 0
-                ? Mono.just(EarlierPages.none("earlier backups were removed at this moment"))
-                : parts.wanted() == BackupKind.FULL ? search.searchForFull(now) : search.search(now);
-        return searched.doOnNext(intents::buildOn)
-                .delayUntil(found -> intents.keep())
-                .flatMap(found ->
-                        search.isKept(found).flatMap(kept -> kept ? Mono.just(found) : choose(search, most - 1)));
     }
 
     private void buildOn(EarlierPages found) {
@@ -321,7 +296,8 @@ public final class BackupRun implements AutoCloseable {
             ManifestBuilder builder = new ManifestBuilder(spill, zstd);
             Header header = check.header().on(earlier.parent());
             builder.line(header);
-            for (ManifestLine.Pack pack : usedPacks()) {
+            List<ManifestLine.Pack> used = usedPacks();
+            for (ManifestLine.Pack pack : used) {
                 builder.line(pack);
             }
             for (ManifestLine.Tablespace tablespace : check.tablespaces()) {
@@ -338,12 +314,9 @@ public final class BackupRun implements AutoCloseable {
             }
             return builder.end((digest, footer, frames) -> {
                 check.requireWhole(footer);
-                return ManifestFacts.of(
-                        Facts.of("manifest", digest, parts.clock().instant(), settings.tool()),
-                        header,
-                        footer,
-                        storedBytes(),
-                        frames);
+                Facts common = Facts.of("manifest", digest, parts.clock().instant(), settings.tool());
+                return LiveBytes.into(
+                        ManifestFacts.of(common, header, footer, storedBytes(), frames), label, used, packing.used());
             });
         }
     }
@@ -361,7 +334,8 @@ public final class BackupRun implements AutoCloseable {
 
     /** Returns all packs of this backup, and those of earlier backups that files still refer to. */
     private List<ManifestLine.Pack> usedPacks() {
-        List<ManifestLine.Pack> all = new ArrayList<>(earlier.packs(packing.used()));
+        List<ManifestLine.Pack> all =
+                new ArrayList<>(earlier.packs(packing.used().keySet()));
         all.addAll(packs);
         all.sort(Comparator.comparingInt(ManifestLine.Pack::number));
         packing.requireAmong(all);

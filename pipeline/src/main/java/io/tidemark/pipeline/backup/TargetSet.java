@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.config.Requirement;
@@ -136,7 +138,14 @@ public final class TargetSet {
             SealedBody body,
             Function<PutReceipt, Mono<Void>> judge,
             Others others) {
-        Mono<Void> put = target.objects().put(name, body).flatMap(judge);
+        // The name of a capture follows from its content, so an earlier backup may have left a corrupt object there.
+        boolean isShared = ObjectNames.parse(name)
+                .filter(parsed -> parsed instanceof CatalogName.Capture || parsed instanceof CatalogName.CaptureKeys)
+                .isPresent();
+        Mono<Void> put = (isShared
+                        ? target.objects().putOrBeside(name, body)
+                        : target.objects().put(name, body))
+                .flatMap(judge);
         if (isRequired(target)) {
             return put.doOnSuccess(stored -> others.requiredDone());
         }

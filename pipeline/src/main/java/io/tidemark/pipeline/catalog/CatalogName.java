@@ -64,6 +64,9 @@ public sealed interface CatalogName {
         TIMELINE_MARK,
         EXPIRED_WAL,
         REHEARSAL,
+        DAMAGE,
+        VERIFIED,
+        PUBLISHED,
         INDEX
     }
 
@@ -352,7 +355,7 @@ public sealed interface CatalogName {
         }
     }
 
-    /** A decision of a person that a copy carries on: {@link TimelineMark} and {@link HoldChange}. */
+    /** The names of small records, which have files of their own: {@link TimelineMark}, {@link HoldChange} and {@link ProofName}. */
     non-sealed interface Decision extends CatalogName {}
 
     /** The list of expired WAL. The one with the highest number is valid. */

@@ -1,7 +1,9 @@
 package io.tidemark.pipeline.catalog;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.CatalogName.Kind;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Parts that several object names share. */
@@ -14,6 +16,10 @@ final class Forms {
      */
     private static final Pattern OFFERED =
             Pattern.compile("[0-9A-F]{24}(\\.partial|\\.[0-9A-F]{8}\\.backup)?|[0-9A-F]{8}\\.history");
+
+    private static final Set<Kind> ARCHIVED =
+            Set.of(Kind.SEGMENT, Kind.PARTIAL, Kind.AS_FOUND, Kind.BACKUP_HISTORY, Kind.HISTORY, Kind.RIVAL);
+    private static final Set<Kind> OF_BACKUPS = Set.of(Kind.PACK, Kind.MANIFEST, Kind.CAPTURE, Kind.CAPTURE_KEYS);
 
     private Forms() {}
 
@@ -42,28 +48,13 @@ final class Forms {
         return OFFERED.matcher(file).matches();
     }
 
-    /** Only objects that {@code archive-push} writes can have a second object under another name. */
+    /** Whether a corrupt object of this kind can have a second object under another name. That is so for all that a restore reads. */
     static boolean mayComeAgain(CatalogName.Kind kind) {
-        return switch (kind) {
-            case SEGMENT, PARTIAL, AS_FOUND, BACKUP_HISTORY, HISTORY, RIVAL -> true;
-            case MARKER,
-                    GENERATION,
-                    AGAIN,
-                    STREAM_PIECE,
-                    CAPTURE,
-                    CAPTURE_KEYS,
-                    INTENT,
-                    PACK,
-                    MANIFEST,
-                    TOMBSTONE,
-                    TOMBSTONE_DECISION,
-                    HOLD,
-                    REHEARSAL,
-                    HOLD_CHANGE,
-                    TIMELINE_MARK,
-                    EXPIRED_WAL,
-                    INDEX -> false;
-        };
+        return isPartOfBackup(kind) || ARCHIVED.contains(kind);
+    }
+
+    static boolean isPartOfBackup(CatalogName.Kind kind) {
+        return OF_BACKUPS.contains(kind);
     }
 
     static void requireDigest(String digest) {

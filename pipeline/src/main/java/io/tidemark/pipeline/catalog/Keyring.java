@@ -33,6 +33,11 @@ public interface Keyring extends AutoCloseable {
      */
     Mono<SealingKeyset> refresh();
 
+    /** Whether this keyring has the keys of the newest generation. If not, an object that no key opens may be sound. */
+    default boolean isComplete() {
+        return true;
+    }
+
     @Override
     void close();
 }

@@ -69,6 +69,8 @@ final class NameParser {
             case "tde-keys 4" ->
                 Optional.of(new CatalogName.CaptureKeys(system, new Node(parts[2]), new CaptureName(last)));
             case "backup 4", "backup 5", "backup 6" -> backup(system, new BackupLabel(parts[2]), parts);
+            case "damage 3" -> Optional.of(ProofName.OfDamage.parse(system, last));
+            case "verified 3" -> Optional.of(new ProofName.Verified(system, Integer.parseInt(last)));
             case "tombstone 3" -> tombstone(system, last);
             case "hold 3" -> Optional.of(hold(system, last));
             case "abandoned 4" ->
@@ -129,6 +131,9 @@ final class NameParser {
         String last = parts[parts.length - 1];
         if (parts.length == 4) {
             return last.equals("manifest") ? Optional.of(new CatalogName.Manifest(system, label)) : Optional.empty();
+        }
+        if (last.equals(ProofName.Published.FILE)) {
+            return Optional.of(new ProofName.Published(system, label));
         }
         if (!Forms.EIGHT_DIGITS.matcher(last).matches()) {
             return Optional.empty();

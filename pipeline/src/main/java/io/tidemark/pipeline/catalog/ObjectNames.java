@@ -53,7 +53,7 @@ public final class ObjectNames {
     /**
      * Returns the name for a file whose own name is taken by a foreign object.
      *
-     * @throws IllegalArgumentException if archive-push does not write objects such as {@code original}
+     * @throws IllegalArgumentException if objects such as {@code original} have no second object
      */
     public static ObjectName again(ObjectName original, String digest) {
         CatalogName parsed = parse(original)

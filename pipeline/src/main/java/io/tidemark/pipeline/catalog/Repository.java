@@ -72,6 +72,12 @@ public final class Repository implements AutoCloseable {
         return objects;
     }
 
+    /** Returns the same open repository, whose readers tell nobody of damage. Only one of the two is closed. */
+    public Repository withoutWitness() {
+        return new Repository(
+                name, requirement, store, marker, keyring, objects.witnessedBy(SealedObjects.DamageWitness.NOBODY));
+    }
+
     @Override
     public void close() {
         keyring.close();

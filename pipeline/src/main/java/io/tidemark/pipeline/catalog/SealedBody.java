@@ -30,11 +30,16 @@ public final class SealedBody {
     /** The end of the body is written only after this has completed. */
     private final Mono<Void> turn;
 
+    /** Whether the source gives facts and footer too. */
+    private final boolean whole;
+
     private SealedBody(
             Supplier<Flux<ByteBuf>> source,
             Function<ContentDigest, Facts> factsOf,
             @Nullable Compress compress,
-            Mono<Void> turn) {
+            Mono<Void> turn,
+            boolean whole) {
+        this.whole = whole;
         this.source = source;
         this.factsOf = factsOf;
         this.compress = compress;
@@ -49,7 +54,7 @@ public final class SealedBody {
      */
     public static SealedBody ofFile(
             Supplier<Flux<ByteBuf>> file, Function<ContentDigest, Facts> factsOf, Compress compress) {
-        return new SealedBody(file, factsOf, compress, Mono.empty());
+        return new SealedBody(file, factsOf, compress, Mono.empty(), /* whole= */ false);
     }
 
     /**
@@ -69,12 +74,17 @@ public final class SealedBody {
      *     expanded file, or what {@link Facts#digestOfFrames} says
      */
     public static SealedBody ofFrames(Supplier<Flux<ByteBuf>> frames, Supplier<Facts> facts) {
-        return new SealedBody(frames, ignoredDigestOfFrames -> facts.get(), null, Mono.empty());
+        return new SealedBody(frames, ignoredDigestOfFrames -> facts.get(), null, Mono.empty(), /* whole= */ false);
+    }
+
+    /** Makes a body of the content of another object, which has its facts and its footer already. */
+    static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
+        return new SealedBody(content, ignoredDigest -> facts, null, Mono.empty(), /* whole= */ true);
     }
 
     /** Returns the same body with one fact added or replaced. */
     public SealedBody with(String fact, String value) {
-        return new SealedBody(source, factsOf.andThen(facts -> facts.with(fact, value)), compress, turn);
+        return new SealedBody(source, factsOf.andThen(facts -> facts.with(fact, value)), compress, turn, whole);
     }
 
     /**
@@ -82,12 +92,16 @@ public final class SealedBody {
      * uploaded before that, because no store shows an incomplete object. If {@code other} fails, the body fails.
      */
     public SealedBody after(Mono<Void> other) {
-        return new SealedBody(source, factsOf, compress, other);
+        return new SealedBody(source, factsOf, compress, other, whole);
     }
 
     /** Returns frames, facts and footer, given. {@code made} receives the facts before they are written. */
     Flux<ByteBuf> content(Consumer<Facts> made) {
         return Flux.defer(() -> {
+            if (whole) {
+                made.accept(factsOf.apply(NOT_ASKED));
+                return source.get();
+            }
             if (compress == null) {
                 return ended(source.get(), Mono.just(NOT_ASKED), made);
             }
@@ -104,6 +118,9 @@ public final class SealedBody {
     /** Returns the facts alone. To do so, it reads the source once. */
     Mono<Facts> facts() {
         return Mono.defer(() -> {
+            if (whole) {
+                return Mono.just(factsOf.apply(NOT_ASKED));
+            }
             DigestStage digest = new DigestStage();
             return Buffers.drained(digest.apply(source.get()))
                     .then(digest.digest())

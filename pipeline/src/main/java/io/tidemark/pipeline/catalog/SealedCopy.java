@@ -48,14 +48,39 @@ public final class SealedCopy {
                                     .flatMap(fresh -> from.keyring().generation() == generation
                                             ? Mono.error(foreign)
                                             : generations.get().then(Mono.defer(() -> attempt(listed)))))
-                    .onErrorResume(Unreadable::isDamagedOrMissing, why -> Mono.just(unfit(listed, why)));
+                    .onErrorResume(Unreadable::isDamaged, why -> fromSecondObject(listed.name(), why))
+                    .onErrorResume(
+                            Unreadable::isDamagedOrMissing,
+                            why -> from.objects().met(listed.name()).thenReturn(unfit(listed, why)));
         });
+    }
+
+    private Mono<CopyReceipt> fromSecondObject(ObjectName name, Throwable why) {
+        return from.objects().seconds().find(name, why).then(sealedAnew(from.objects(), to.objects(), name));
+    }
+
+    /**
+     * Stores the content of an object in another repository, sealed anew. So a second object can be the source, and the target gets
+     * a second object if its own is corrupt.
+     */
+    public static Mono<CopyReceipt> sealedAnew(SealedObjects from, SealedObjects to, ObjectName name) {
+        return from.read(name, from::verified)
+                .flatMap(facts -> to.putOrBeside(name, SealedBody.ofContent(() -> from.content(name), facts)))
+                .flatMap(receipt -> receipt instanceof PutReceipt.Stored || receipt instanceof PutReceipt.AlreadyStored
+                        ? to.store()
+                                .stat(receipt.name())
+                                .<CopyReceipt>map(there -> receipt instanceof PutReceipt.Stored
+                                        ? new CopyReceipt.Copied(name, there.sizeBytes())
+                                        : new CopyReceipt.Present(name))
+                        : Mono.empty())
+                .defaultIfEmpty(
+                        new CopyReceipt.Conflict(name, to.store().location() + " has something else under this name"));
     }
 
     private Mono<CopyReceipt> attempt(StoredObject listed) {
         ObjectName name = listed.name();
         ObjectBody body = ObjectBody.of(
-                () -> from.objects().sealedBytes(name, from.keyset().newestFirst()), listed.sizeBytes());
+                () -> from.objects().exactly().sealedBytes(name, from.keyset().newestFirst()), listed.sizeBytes());
         return to.store()
                 .putIfAbsent(name, body)
                 .flatMap(outcome -> outcome == PutOutcome.CREATED ? lookedUp(listed) : compared(name));
@@ -75,7 +100,9 @@ public final class SealedCopy {
     }
 
     private Mono<CopyReceipt> compared(ObjectName name) {
-        return Mono.zip(from.objects().header(name), to.objects().header(name))
+        return Mono.zip(
+                        from.objects().exactly().header(name),
+                        to.objects().exactly().header(name))
                 .map(headers -> headers.getT1().equals(headers.getT2()))
                 .onErrorReturn(AuthenticationFailed.class, false)
                 .onErrorReturn(DamagedObject.class, false)
@@ -86,7 +113,7 @@ public final class SealedCopy {
         return from.objects()
                 .verified(name)
                 .flatMap(ours -> to.objects()
-                        .verified(name)
+                        .read(name, to.objects()::verified)
                         .<CopyReceipt>map(theirs -> theirs.digest().equals(ours.digest())
                                 ? new CopyReceipt.Present(name)
                                 : conflict(name, ours, theirs))

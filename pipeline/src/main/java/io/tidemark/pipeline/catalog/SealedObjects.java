@@ -1,36 +1,21 @@
 package io.tidemark.pipeline.catalog;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
-import io.tidemark.crypto.AuthenticationFailed;
-import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.crypto.seal.SealContext;
-import io.tidemark.crypto.seal.SealGeometry;
-import io.tidemark.crypto.seal.SealHeader;
 import io.tidemark.crypto.seal.Sealer;
-import io.tidemark.crypto.seal.SealingKey;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.pipeline.stage.ContentDigest;
-import io.tidemark.pipeline.stage.DigestStage;
-import io.tidemark.pipeline.stage.Expand;
-import io.tidemark.pipeline.stage.FactsFrame;
 import io.tidemark.pipeline.stage.SealStage;
-import io.tidemark.pipeline.stage.UnsealRange;
-import io.tidemark.pipeline.stage.UnsealStage;
-import io.tidemark.pipeline.stage.WitnessStage;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
@@ -39,43 +24,65 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Stores and reads the sealed objects of one repository: whole files, ranges and facts. docs/FORMAT.md describes the objects.
- * If no known key opens an object, this class reads the keysets below {@code keys/} again, once per call, before it reports the
- * object as foreign.
+ * If an object is corrupt, the methods read its {@link SecondObject}. If there is none, they tell the {@link DamageWitness} before they fail.
  *
  * <p>Besides the errors of the store, the methods fail with {@link ForeignObject} and {@link IntegrityFailed}. Nothing happens
  * before somebody subscribes. Buffers are given in order and read on demand; none is larger than a sealed segment or a
  * Zstandard frame.
  */
 public final class SealedObjects {
-    /** One read of this range at the end of an object finds the footer, and almost always all facts. */
-    private static final int TAIL_BYTES = SealGeometry.PLAINTEXT;
-
     private final ObjectStore store;
-    private final String cluster;
     private final Keyring keys;
     private final Scheduler cpu;
+    private final SealedReading reading;
+    private final SecondObject seconds;
     private final EncryptedSegments encryptedSegments;
+    private final DamageWitness witness;
+
+    /** Hears of objects that cannot be read, and have no sound second object. */
+    @FunctionalInterface
+    public interface DamageWitness {
+        DamageWitness NOBODY = (objects, name) -> Mono.empty();
+
+        /**
+         * Never fails. The object may be sound after all, because a reader also refuses content that is not what it expects.
+         *
+         * @param objects has no witness itself
+         */
+        Mono<Void> met(SealedObjects objects, CatalogName name);
+    }
 
     /**
      * @param cluster the cluster's uuid
      * @param keys lent: whoever opened the repository closes them
      */
     public SealedObjects(ObjectStore store, String cluster, Keyring keys, Scheduler cpu) {
-        this(store, cluster, keys, cpu, EncryptedSegments.WITHOUT_KEYS);
-    }
-
-    private SealedObjects(
-            ObjectStore store, String cluster, Keyring keys, Scheduler cpu, EncryptedSegments encryptedSegments) {
-        this.encryptedSegments = encryptedSegments;
         this.store = store;
-        this.cluster = cluster;
         this.keys = keys;
         this.cpu = cpu;
+        this.reading = new SealedReading(store, cluster, keys, cpu);
+        this.seconds = new SecondObject(store, reading);
+        this.encryptedSegments = EncryptedSegments.WITHOUT_KEYS;
+        this.witness = DamageWitness.NOBODY;
+    }
+
+    private SealedObjects(SealedObjects other, EncryptedSegments encryptedSegments, DamageWitness witness) {
+        this.store = other.store;
+        this.keys = other.keys;
+        this.cpu = other.cpu;
+        this.reading = other.reading;
+        this.seconds = other.seconds;
+        this.encryptedSegments = encryptedSegments;
+        this.witness = witness;
     }
 
     /** Returns the same objects, for which {@link StoredSegments} can also read WAL that pg_tde still encrypts. */
     public SealedObjects with(EncryptedSegments decryption) {
-        return new SealedObjects(store, cluster, keys, cpu, decryption);
+        return new SealedObjects(this, decryption, witness);
+    }
+
+    public SealedObjects witnessedBy(DamageWitness other) {
+        return new SealedObjects(this, encryptedSegments, other);
     }
 
     EncryptedSegments encryptedSegments() {
@@ -84,6 +91,27 @@ public final class SealedObjects {
 
     ObjectStore store() {
         return store;
+    }
+
+    /** Returns a reader that does not look for second objects, and tells nobody of damage. */
+    public SealedReading exactly() {
+        return reading;
+    }
+
+    public SecondObject seconds() {
+        return seconds;
+    }
+
+    /** Whether an error proves that an object is corrupt or missing. A timeout, a missing key and a newer format do not. */
+    public boolean isDamage(Throwable error) {
+        return Unreadable.isDamagedOrMissing(error) && (keys.isComplete() || !(error instanceof ForeignObject));
+    }
+
+    /** Tells the witness of an object that the caller has found corrupt or missing. Never fails. */
+    public Mono<Void> met(ObjectName name) {
+        return Mono.defer(() -> ObjectNames.parse(name)
+                .map(parsed -> witness.met(witnessedBy(DamageWitness.NOBODY), parsed.original()))
+                .orElseGet(Mono::empty));
     }
 
     /**
@@ -95,8 +123,26 @@ public final class SealedObjects {
         return Mono.defer(() -> new SealedPut(this, name, body, () -> seal(name)).run());
     }
 
+    /** Does the same, but stores a second object if the one that has the name is corrupt. */
+    public Mono<PutReceipt> putOrBeside(ObjectName name, SealedBody body) {
+        return put(name, body)
+                .flatMap(receipt -> receipt instanceof PutReceipt.Foreign foreign
+                        ? Flux.range(0, SecondObject.MOST)
+                                .transform(inTurn(attempt -> put(secondName(foreign, attempt), body), 1))
+                                .takeUntil(beside -> !(beside instanceof PutReceipt.Foreign))
+                                .last()
+                        : Mono.just(receipt));
+    }
+
+    /** Two processes that repair one object choose the same name. A second object that is corrupt too leads to the next attempt. */
+    private ObjectName secondName(PutReceipt.Foreign foreign, int attempt) {
+        ByteBuffer text = StandardCharsets.US_ASCII.encode(foreign.ours().sha256() + ":" + attempt);
+        return ObjectNames.again(
+                foreign.name(), keys.derivations().newNameDigest().update(text).first16Hex());
+    }
+
     private SealStage seal(ObjectName name) {
-        return new SealStage(new Sealer(keys.sealing(), context(name)), cpu);
+        return new SealStage(new Sealer(keys.sealing(), reading.context(name)), cpu);
     }
 
     /** Returns the names that begin with a prefix, in the order of their bytes. No object is opened. */
@@ -137,7 +183,7 @@ public final class SealedObjects {
      * @param accept sees the facts before completion and may throw
      */
     public Flux<ByteBuf> file(ObjectName name, long limitBytes, Consumer<Facts> accept) {
-        return withKeys(known -> read(name, limitBytes, accept, known));
+        return streamed(name, found -> reading.file(found, limitBytes, accept));
     }
 
     /**
@@ -150,206 +196,70 @@ public final class SealedObjects {
         return Buffers.bytes(file(name, maxBytes, accept)).map(ByteBuffer::wrap);
     }
 
-    private Flux<ByteBuf> read(ObjectName name, long limitBytes, Consumer<Facts> accept, List<SealingKey> known) {
-        Expand expand = expand(name, limitBytes);
-        DigestStage digest = new DigestStage();
-        return store.get(name)
-                .transform(new UnsealStage(known, context(name), cpu)::apply)
-                .transform(expand::apply)
-                .transform(digest::apply)
-                .concatWith(Mono.zip(expand.facts(), digest.digest())
-                        .doOnNext(both -> accept.accept(compared(name, both.getT1(), both.getT2(), expand)))
-                        .then(Mono.empty()));
-    }
-
-    private Expand expand(ObjectName name, long limitBytes) {
-        Expand expand = new Expand(name.value(), limitBytes, cpu);
-        return name.value().contains("/pack/") ? expand.digestingFrames() : expand;
-    }
-
-    private static Facts compared(ObjectName name, String json, ContentDigest expanded, Expand expand) {
-        Facts facts = Facts.parse(name.value(), json);
-        ContentDigest found =
-                facts.isDigestOfFrames() ? new ContentDigest(expand.framesSha256(), expanded.sizeBytes()) : expanded;
-        if (!facts.digest().equals(found)) {
-            throw new IntegrityFailed(name + " holds " + found.sizeBytes() + " bytes with sha256 " + found.sha256()
-                    + ", but its facts say " + facts.size() + " bytes with " + facts.sha256());
-        }
-        return facts;
-    }
-
-    /** Reads and checks the whole object, then returns its facts. */
+    /** Reads and checks the whole object, then returns its facts. Never reads a second object. */
     public Mono<Facts> verified(ObjectName name) {
-        return Mono.defer(() -> {
-            AtomicReference<Facts> found = new AtomicReference<>();
-            return Buffers.drained(file(name, Long.MAX_VALUE, found::set)).then(Mono.fromSupplier(found::get));
-        });
+        return reading.verified(name);
+    }
+
+    /** Returns the whole content, which is the unsealed, still compressed data. */
+    public Flux<ByteBuf> content(ObjectName name) {
+        return streamed(name, reading::content);
     }
 
     /**
-     * Returns the sealed bytes of an object, to copy them into another repository, and checks them on the way. It fails before
-     * completion if {@link #verified} would fail, and the caller must then discard the copy.
-     *
-     * @param known keys, tried in this order; {@code keys/} is not read again
-     */
-    Flux<ByteBuf> sealedBytes(ObjectName name, List<SealingKey> known) {
-        return Flux.defer(() -> {
-            Expand expand = expand(name, Long.MAX_VALUE);
-            DigestStage digest = new DigestStage();
-            UnsealStage unseal = new UnsealStage(known, context(name), cpu);
-            return store.get(name)
-                    .transform(new WitnessStage(unseal, expand, digest, cpu)::apply)
-                    .concatWith(Mono.zip(expand.facts(), digest.digest())
-                            .doOnNext(both -> compared(name, both.getT1(), both.getT2(), expand))
-                            .then(Mono.empty()));
-        });
-    }
-
-    /**
-     * Returns a range of the object's content, which is the unsealed, still compressed data. Packs and manifests are read this
-     * way.
+     * Returns a range of the content.
      *
      * @param plain range in the content; may be empty
      * @param sealedLength length of the object, as the manifest says
      */
     public Flux<ByteBuf> content(ObjectName name, ByteRange plain, long sealedLength) {
-        if (plain.length() == 0) {
-            return Flux.empty();
-        }
-        return Flux.defer(() -> {
-            if (!SealGeometry.isPossible(sealedLength) || plain.end() > SealGeometry.plainLength(sealedLength)) {
-                return Flux.error(new IntegrityFailed(
-                        name + " of " + sealedLength + " bytes cannot hold " + plain + " of content"));
-            }
-            return opening(name).flatMapMany(header -> content(name, header, plain, sealedLength));
-        });
+        return streamed(name, found -> reading.content(found, plain, sealedLength));
     }
 
-    /** Returns the header that is needed to open ranges of an object. A caller that reads several ranges asks for it once. */
-    public Mono<SealHeader> opening(ObjectName name) {
-        return header(name).onErrorMap(AuthenticationFailed.class, e -> noSealedObject(name, e));
-    }
-
-    /**
-     * Returns a range of the content with one request.
-     *
-     * @param header the header of this object
-     * @param plain range in the content; the object must be long enough, and the range not empty
-     */
-    public Flux<ByteBuf> content(ObjectName name, SealHeader header, ByteRange plain, long sealedLength) {
-        return withKeys(known -> range(name, plain, sealedLength, header, known));
-    }
-
-    private Flux<ByteBuf> range(
-            ObjectName name, ByteRange plain, long sealedLength, SealHeader header, List<SealingKey> known) {
-        return store.get(name, UnsealRange.sealedRange(plain, sealedLength))
-                .transform(new UnsealRange(known, context(name), header, plain, sealedLength, cpu)::apply);
-    }
-
-    private static ForeignObject noSealedObject(ObjectName name, AuthenticationFailed why) {
-        return new ForeignObject(name + " is no sealed object: " + why.getMessage(), why);
-    }
-
-    /**
-     * Returns the facts alone, by reading only the end of the object. The facts are authentic, and it is certain that the
-     * object ends there, but the file itself is not checked.
-     *
-     * @return fails with {@link ObjectMissing} if there is no such object
-     */
+    /** See {@link SealedReading#facts}. */
     public Mono<Facts> facts(ObjectName name) {
-        return store.stat(name)
-                .switchIfEmpty(Mono.error(() -> new ObjectMissing(name + " is not in " + store.location(), null)))
-                .flatMap(object -> factsJson(name, object.sizeBytes()))
-                .map(json -> Facts.parse(name.value(), json));
-    }
-
-    private Mono<String> factsJson(ObjectName name, long sealedLength) {
-        if (!SealGeometry.isPossible(sealedLength)) {
-            return Mono.error(
-                    new ForeignObject(name + " is no sealed object: none can have " + sealedLength + " bytes", null));
-        }
-        long content = SealGeometry.plainLength(sealedLength);
-        int tail = (int) Math.min(content, TAIL_BYTES);
-        int footerAt = tail - FactsFrame.FOOTER_BYTES;
-        if (footerAt < 0) {
-            return Mono.error(new IntegrityFailed(name + " is too short for facts and footer"));
-        }
-        return bytes(name, ByteRange.of(content - tail, tail), sealedLength)
-                .flatMap(end -> {
-                    ByteBuffer footer = end.slice(footerAt, FactsFrame.FOOTER_BYTES);
-                    int frame = FactsFrame.HEADER_BYTES + FactsFrame.jsonLength(footer, name.value());
-                    if (frame <= footerAt) {
-                        return Mono.just(end.slice(footerAt - frame, frame));
-                    }
-                    long from = content - FactsFrame.FOOTER_BYTES - frame;
-                    return from < 0
-                            ? Mono.error(new IntegrityFailed(name + " is shorter than its facts"))
-                            : bytes(name, ByteRange.of(from, frame), sealedLength);
-                })
-                .map(frame -> text(name, FactsFrame.json(frame, name.value())));
-    }
-
-    private static String text(ObjectName name, ByteBuffer utf8) {
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
-        } catch (CharacterCodingException e) {
-            throw new IntegrityFailed(name + " has facts that are no UTF-8", e);
-        }
-    }
-
-    private Mono<ByteBuffer> bytes(ObjectName name, ByteRange plain, long sealedLength) {
-        return collected(content(name, plain, sealedLength), (int) plain.length());
+        return read(name, reading::facts);
     }
 
     /**
-     * Returns the header, which is the first 40 bytes. Fails with {@link AuthenticationFailed} if these bytes are no header.
+     * Reads an object, and its second object if that fails.
+     *
+     * @param read reads exactly the object that it is given
      */
-    Mono<SealHeader> header(ObjectName name) {
-        return collected(store.get(name, ByteRange.of(0, SealGeometry.HEADER_BYTES)), SealGeometry.HEADER_BYTES)
-                .map(SealHeader::parse);
+    public <T> Mono<T> read(ObjectName name, Function<ObjectName, Mono<T>> read) {
+        return Mono.defer(() -> read.apply(seconds.known(name)))
+                .onErrorResume(
+                        why -> mayBeBeside(name, why),
+                        why -> seconds.find(name, why).flatMap(read).onErrorResume(lost -> told(name, lost)));
     }
 
-    /** Collects a source that is known to have exactly {@code length} bytes. */
-    private static Mono<ByteBuffer> collected(Flux<ByteBuf> source, int length) {
-        return Buffers.fold(source, () -> ByteBuffer.allocate(length), (all, buffer) -> all.put(buffer.nioBuffer()))
-                .map(ByteBuffer::flip);
-    }
-
-    /**
-     * Reads with the known keys, and again with newly read keys if the object is foreign. That is safe because a foreign object
-     * is recognised before its first byte is given out.
-     */
-    private Flux<ByteBuf> withKeys(Function<List<SealingKey>, Flux<ByteBuf>> reading) {
+    private Flux<ByteBuf> streamed(ObjectName name, Function<ObjectName, Flux<ByteBuf>> read) {
         return Flux.defer(() -> {
-            List<SealingKey> known = keys.keyset().newestFirst();
-            return reading.apply(known)
+            Resumption given = new Resumption(name);
+            return read.apply(seconds.known(name))
+                    .doOnNext(given::count)
                     .onErrorResume(
-                            ForeignObject.class,
-                            foreign -> refreshed()
-                                    .flatMapMany(fresh -> ids(fresh).equals(ids(known))
-                                            ? Flux.error(foreign)
-                                            : reading.apply(fresh)));
+                            why -> mayBeBeside(name, why),
+                            why -> seconds.find(name, why)
+                                    .flatMapMany(second -> given.rest(read.apply(second)))
+                                    .onErrorResume(lost -> told(name, lost)));
         });
     }
 
-    /**
-     * Turns the absence of a keyset generation into another error. Otherwise the caller would believe that the object itself is
-     * missing.
-     */
-    private Mono<List<SealingKey>> refreshed() {
-        return keys.refresh()
-                .map(SealingKeyset::newestFirst)
-                .onErrorMap(
-                        ObjectMissing.class,
-                        e -> new StoreFailed(
-                                "a keyset generation of " + store.location() + " vanished while it was being read", e));
+    /** Missing WAL is common, and its readers know all forms in which it may be there. */
+    private static boolean mayBeBeside(ObjectName name, Throwable why) {
+        return Unreadable.isDamagedOrMissing(why)
+                && ObjectNames.parse(name)
+                        .map(CatalogName::kind)
+                        .filter(kind ->
+                                Unreadable.isDamaged(why) ? Forms.mayComeAgain(kind) : Forms.isPartOfBackup(kind))
+                        .isPresent();
     }
 
-    private static List<Long> ids(List<SealingKey> keys) {
-        return keys.stream().map(SealingKey::id).toList();
-    }
-
-    private SealContext context(ObjectName name) {
-        return new SealContext(cluster, name.value());
+    /** Only a pack is never missing for a good reason while a reader wants it. */
+    private <T> Mono<T> told(ObjectName name, Throwable why) {
+        boolean isNews = Unreadable.isDamaged(why)
+                || why instanceof ObjectMissing && ObjectNames.parse(name).orElse(null) instanceof CatalogName.Pack;
+        return (isNews ? met(name) : Mono.<Void>empty()).then(Mono.error(why));
     }
 }

@@ -64,7 +64,8 @@ final class SealedPut {
     }
 
     private Mono<Boolean> isOurs() {
-        return objects.header(name)
+        return objects.exactly()
+                .header(name)
                 .map(attempts::contains)
                 .onErrorReturn(AuthenticationFailed.class, false)
                 .onErrorReturn(DamagedObject.class, false);

@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.util.List;
@@ -105,15 +104,9 @@ public final class StoredSegments {
     private Mono<List<Form>> otherForms(WalSegmentName segment, Throwable why) {
         ObjectName normal = objectOf(segment);
         return objects.names(normal.value() + ".").collectList().flatMap(others -> {
-            List<ObjectName> beside = others.stream()
-                    .filter(name -> name.value().startsWith(ObjectNames.againPrefix(normal)))
-                    .toList();
-            return switch (beside.size()) {
-                case 0 -> encrypted(others, why);
-                case 1 -> form(beside.get(0)).map(List::of);
-                default ->
-                    Mono.error(new IntegrityFailed(normal + " is stored " + beside.size() + " times, as " + beside));
-            };
+            return others.stream().anyMatch(name -> name.value().startsWith(ObjectNames.againPrefix(normal)))
+                    ? objects.seconds().find(normal, why).flatMap(this::form).map(List::of)
+                    : encrypted(others, why);
         });
     }
 

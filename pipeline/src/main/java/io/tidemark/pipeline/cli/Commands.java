@@ -21,6 +21,7 @@ import io.tidemark.pipeline.cli.repository.CopyCommand;
 import io.tidemark.pipeline.cli.repository.ExpireCommand;
 import io.tidemark.pipeline.cli.repository.InitCommand;
 import io.tidemark.pipeline.cli.repository.RepairCommand;
+import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
 import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
@@ -42,7 +43,7 @@ import picocli.CommandLine.ParseResult;
  */
 public final class Commands {
     /** Commands that are planned, but not in this version. */
-    private static final Set<String> PLANNED = Set.of("receive", "verify");
+    private static final Set<String> PLANNED = Set.of("receive");
 
     private Commands() {}
 
@@ -62,7 +63,7 @@ public final class Commands {
                         new ExtractCommand(),
                         new InfoCommand(),
                         new TimelineCommand()));
-        groups.put("Check", List.of(new CheckCommand(), new RehearseCommand()));
+        groups.put("Check", List.of(new CheckCommand(), new VerifyCommand(), new RehearseCommand()));
         groups.put(
                 "Maintain repositories",
                 List.of(new ExpireCommand(), new WalCommand(), new CopyCommand(), new RepairCommand()));
@@ -139,6 +140,14 @@ public final class Commands {
         };
     }
 
+    /** A dry run writes nothing, not even what it has found out about damage. */
+    private static Verb withoutRecords(Verb verb) {
+        return context -> {
+            context.recordNoDamage();
+            return verb.run(context);
+        };
+    }
+
     private static String[] asOption(String[] args) {
         List<String> words = new ArrayList<>(List.of(args));
         words.set(words.indexOf("help"), "--help");
@@ -159,7 +168,7 @@ public final class Commands {
             return new VersionText();
         }
         if (leaf.getCommand() instanceof Verb verb) {
-            return verb;
+            return result.hasMatchedOption("--dry-run") ? withoutRecords(verb) : verb;
         }
         throw new UsageError(
                 leaf.getCommandSpec().qualifiedName() + " needs a command: "

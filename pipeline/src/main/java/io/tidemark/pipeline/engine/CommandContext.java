@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.DamageRecorder;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -54,6 +55,8 @@ public final class CommandContext {
 
     /** Written by the command's thread, and read by that of {@code Main}. */
     private volatile @Nullable EffectiveConfiguration effective;
+
+    private volatile boolean recordsDamage = true;
 
     private @Nullable EventLog events;
     private @Nullable ConfiguredKeys keys;
@@ -238,12 +241,18 @@ public final class CommandContext {
 
     /** Returns the object that opens the cluster's repositories. */
     public RepositoryAccess repositories(ClusterSettings cluster) {
-        return occasion.isForOneFile()
+        RepositoryAccess access = occasion.isForOneFile()
                 ? new RepositoryAccess(keysets(cluster), cpu())
                 : new RepositoryAccess(
                         keysets(cluster),
                         cpu(),
                         () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory())));
+        return access.witnessedBy(name -> new DamageRecorder(name, clock(), this::events, () -> recordsDamage, cpu()));
+    }
+
+    /** Makes this command only report the damage that it meets, because it has promised to write nothing. */
+    public void recordNoDamage() {
+        recordsDamage = false;
     }
 
     /** Opens one repository of the cluster; the subscriber closes it. */

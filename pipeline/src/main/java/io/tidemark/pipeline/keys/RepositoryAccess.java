@@ -6,12 +6,14 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SealedObjects.DamageWitness;
 import io.tidemark.pipeline.catalog.SmallObject;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectStore;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -21,6 +23,7 @@ public final class RepositoryAccess {
     private final KeysetAccess keys;
     private final Scheduler cpu;
     private final Supplier<EncryptedSegments> decryption;
+    private final Function<String, DamageWitness> witnesses;
 
     /** @param cpu decrypts and decompresses what is read from the repositories */
     public RepositoryAccess(KeysetAccess keys, Scheduler cpu) {
@@ -29,6 +32,15 @@ public final class RepositoryAccess {
 
     /** @param decryption called once for each repository that is opened */
     public RepositoryAccess(KeysetAccess keys, Scheduler cpu, Supplier<EncryptedSegments> decryption) {
+        this(keys, cpu, decryption, name -> DamageWitness.NOBODY);
+    }
+
+    private RepositoryAccess(
+            KeysetAccess keys,
+            Scheduler cpu,
+            Supplier<EncryptedSegments> decryption,
+            Function<String, DamageWitness> witnesses) {
+        this.witnesses = witnesses;
         this.decryption = decryption;
         this.keys = keys;
         this.cpu = cpu;
@@ -36,7 +48,12 @@ public final class RepositoryAccess {
 
     /** Returns the same access for repositories with another root than the configured one. */
     public RepositoryAccess withRoot(RootExpectation root) {
-        return new RepositoryAccess(keys.withRoot(root), cpu, decryption);
+        return new RepositoryAccess(keys.withRoot(root), cpu, decryption, witnesses);
+    }
+
+    /** @param others makes a witness for each repository that is opened, by its name */
+    public RepositoryAccess witnessedBy(Function<String, DamageWitness> others) {
+        return new RepositoryAccess(keys, cpu, decryption, others);
     }
 
     /**
@@ -68,7 +85,9 @@ public final class RepositoryAccess {
                 store,
                 marker,
                 keyring,
-                new SealedObjects(store, marker.cluster(), keyring, cpu).with(decryption.get()));
+                new SealedObjects(store, marker.cluster(), keyring, cpu)
+                        .with(decryption.get())
+                        .witnessedBy(witnesses.apply(name)));
     }
 
     /**

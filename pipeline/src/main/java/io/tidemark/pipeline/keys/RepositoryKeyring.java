@@ -18,6 +18,9 @@ public final class RepositoryKeyring implements Keyring {
     // The last one is in use. Older ones stay open until the end, because others may still read with their keys.
     private final CopyOnWriteArrayList<OpenedKeyset> opened;
 
+    /** Set by each refresh, which comes before any object is called foreign. */
+    private volatile boolean newestIsClosed;
+
     private RepositoryKeyring(KeysetAccess access, ObjectStore store, RepositoryMarker marker, OpenedKeyset first) {
         this.access = access;
         this.store = store;
@@ -66,6 +69,11 @@ public final class RepositoryKeyring implements Keyring {
     }
 
     @Override
+    public boolean isComplete() {
+        return !newestIsClosed && current().remembered() <= generation();
+    }
+
+    @Override
     public Mono<SealingKeyset> refresh() {
         return access.open(store, marker).map(this::take);
     }
@@ -77,6 +85,7 @@ public final class RepositoryKeyring implements Keyring {
 
     // Synchronized, because two readers may refresh at the same time, and the older answer may come last.
     private synchronized SealingKeyset take(OpenedKeyset fresh) {
+        newestIsClosed = !fresh.problems().isEmpty();
         if (fresh.generation().number() > generation()) {
             opened.add(fresh);
         } else {

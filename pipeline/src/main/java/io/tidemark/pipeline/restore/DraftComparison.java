@@ -20,14 +20,15 @@ final class DraftComparison {
     private DraftComparison() {}
 
     /**
-     * Sorts the drafts by how far they reach. A draft whose WAL goes on where the newest timeline has branched off comes after all others, however far it
+     * Sorts the drafts by how far they reach, and then by whether they need something that is damaged. A draft whose WAL goes on where the newest timeline has branched off comes after all others, however far it
      * reaches: its repository does not know of the promotion, and has what the old primary wrote afterwards.
      */
     static void sortBestFirst(List<Draft> drafts) {
         drafts.stream()
                 .max(Comparator.comparing(draft -> draft.path().timeline()))
                 .ifPresent(newest -> drafts.sort(Comparator.comparing((Draft draft) -> !newest.passesEndOf(draft))
-                        .thenComparing(Draft::end, Comparator.reverseOrder())));
+                        .thenComparing(Draft::end, Comparator.reverseOrder())
+                        .thenComparing(Draft::meetsDamage)));
     }
 
     /**

@@ -181,6 +181,11 @@ public final class Restore implements AutoCloseable {
                     return plan.get();
                 }
             }
+            // A repository could be used, and something on this host is in the way. That is what the user has to
+            // change.
+            if (failures.size() > withoutDraft && failures.get(withoutDraft) instanceof RefusedForSafety) {
+                failures.add(0, failures.remove(withoutDraft));
+            }
         } catch (BranchUndecided undecided) {
             throw undecided.refusal();
         }

@@ -46,6 +46,7 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
      * @param missing the first missing segment of each gap after {@code until}, at most 20. Empty if no newer WAL is there
      * @param newestWal the last segment; null if there is none
      * @param segmentSize null if there is no backup that says it
+     * @param damagedObjects how many objects that restores need are remembered as corrupt or missing
      */
     public record Span(
             SystemIdentifier system,
@@ -55,7 +56,8 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
             @Nullable Instant until,
             List<WalSegmentName> missing,
             @Nullable WalSegmentName newestWal,
-            @Nullable WalSegmentSize segmentSize) {
+            @Nullable WalSegmentSize segmentSize,
+            int damagedObjects) {
         public Span {
             missing = List.copyOf(missing);
         }
@@ -67,7 +69,8 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
 
         /** Returns the same period without gaps, for a caller who knows that nothing is missing. */
         public Span withoutGaps() {
-            return new Span(system, backups, lastBackup, from, until, List.of(), newestWal, segmentSize);
+            return new Span(
+                    system, backups, lastBackup, from, until, List.of(), newestWal, segmentSize, damagedObjects);
         }
 
         /**
@@ -75,7 +78,8 @@ public record RestoreSource(String name, ObjectStore store, SealedObjects object
          * was archived.
          */
         public Span until(Instant earlier) {
-            return new Span(system, backups, lastBackup, from, earlier, missing, newestWal, segmentSize);
+            return new Span(
+                    system, backups, lastBackup, from, earlier, missing, newestWal, segmentSize, damagedObjects);
         }
     }
 

@@ -37,6 +37,8 @@ public final class Expand {
     /** Null if no digest of the frames is wanted. Written by the thread of the flux, and read after the flux has completed. */
     private volatile @Nullable MessageDigest frames;
 
+    private volatile @Nullable FrameWatcher watcher;
+
     /**
      * @param where name of the object, for messages
      * @param limitBytes limit for the size of the file
@@ -49,6 +51,23 @@ public final class Expand {
 
     public Flux<ByteBuf> apply(Flux<ByteBuf> source) {
         return MachineFlux.on(cpu, source, Expanding::new);
+    }
+
+    /** Sees the frames of an object while they are expanded, on the thread of the flux. It may throw. */
+    public interface FrameWatcher {
+        /** @param offset where the frame begins in the content */
+        void begin(long offset);
+
+        /** @param expanded the next bytes of the frame, lent */
+        void take(ByteBuffer expanded);
+
+        /** @param offset where the next frame begins */
+        void end(long offset);
+    }
+
+    public Expand watchedBy(FrameWatcher given) {
+        watcher = given;
+        return this;
     }
 
     /** Makes this stage compute a digest of the frames on the way. */
@@ -92,6 +111,7 @@ public final class Expand {
         private State state = State.FRAME;
         private long expandedBytes;
         private long frameBytesLeft;
+        private long contentBytes;
         private ByteBuffer json = ByteBuffer.allocate(0);
         private @Nullable ByteBuf input;
         private boolean ended;
@@ -188,6 +208,10 @@ public final class Expand {
                         + " bytes, allowed are " + limitBytes);
             }
             state = State.FRAME_BODY;
+            FrameWatcher watching = watcher;
+            if (watching != null) {
+                watching.begin(contentBytes);
+            }
             return null;
         }
 
@@ -209,6 +233,8 @@ public final class Expand {
                 if (frameBytesLeft < 0 || (state == State.FRAME && frameBytesLeft != 0)) {
                     throw new IntegrityFailed(where + " has a Zstandard frame of another size than it claims");
                 }
+                contentBytes += held.position() - start;
+                show(plain.flip());
             } catch (ZstdException e) {
                 out.release();
                 throw new IntegrityFailed(
@@ -223,6 +249,16 @@ public final class Expand {
                 return null;
             }
             return out.writerIndex(produced);
+        }
+
+        private void show(ByteBuffer expanded) {
+            FrameWatcher watching = watcher;
+            if (watching != null) {
+                watching.take(expanded);
+                if (state == State.FRAME) {
+                    watching.end(contentBytes);
+                }
+            }
         }
 
         private @Nullable ByteBuf readFacts() {

@@ -100,7 +100,8 @@ public final class UnsealRange {
                 ByteBuf from = input;
                 if (from == null) {
                     if (ended && segment <= SealGeometry.segmentOf(plain.end() - 1)) {
-                        throw new IntegrityFailed(context.name() + " is cut before sealed segment " + segment);
+                        throw new IntegrityFailed(
+                                context.name() + " is corrupt: it is cut before sealed segment " + segment);
                     }
                     return null;
                 }
@@ -119,7 +120,7 @@ public final class UnsealRange {
             sealed.flip();
             int length = sealed.remaining() - SealGeometry.TAG_BYTES;
             if (length < 0) {
-                throw new IntegrityFailed(context.name() + " is cut in sealed segment " + segment);
+                throw new IntegrityFailed(context.name() + " is corrupt: it is cut in sealed segment " + segment);
             }
             ByteBuf out = ByteBufAllocator.DEFAULT.heapBuffer(Math.max(length, 1));
             try {
@@ -153,7 +154,7 @@ public final class UnsealRange {
                     return;
                 } catch (AuthenticationFailed e) {
                     throw new IntegrityFailed(
-                            context.name() + " is damaged: sealed segment " + segment + " does not open", e);
+                            context.name() + " is corrupt: sealed segment " + segment + " does not open", e);
                 }
             }
             AuthenticationFailed last = null;
@@ -168,8 +169,7 @@ public final class UnsealRange {
                 }
             }
             throw new ForeignObject(
-                    context.name() + ": sealed segment " + segment + " opens under none of the " + keys.size()
-                            + " keys of the keyset",
+                    context.name() + " is corrupt or forged: sealed segment " + segment + " fails authentication",
                     last);
         }
 

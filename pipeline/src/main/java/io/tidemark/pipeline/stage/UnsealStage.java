@@ -107,7 +107,7 @@ public final class UnsealStage {
             try {
                 header = SealHeader.parse(sealed);
             } catch (AuthenticationFailed e) {
-                throw new ForeignObject(context.name() + " is no sealed object: " + e.getMessage(), e);
+                throw new ForeignObject(context.name() + " is corrupt: " + e.getMessage(), e);
             }
             sealed.clear().limit(SealGeometry.sealedBytesOfSegment(0));
         }
@@ -116,16 +116,15 @@ public final class UnsealStage {
             if (header == null) {
                 if (sealed.hasRemaining()) {
                     throw new ForeignObject(
-                            context.name() + " is no sealed object: it has only " + sealed.position() + " bytes", null);
+                            context.name() + " is corrupt: it has only " + sealed.position() + " bytes", null);
                 }
                 readHeader();
             }
             sealed.flip();
             if (sealed.remaining() < SealGeometry.TAG_BYTES) {
                 throw segment == 0
-                        ? new ForeignObject(
-                                context.name() + " is no sealed object: it is cut in its first segment", null)
-                        : new IntegrityFailed(context.name() + " is damaged: it is cut in sealed segment " + segment);
+                        ? new ForeignObject(context.name() + " is corrupt: it is cut in its first segment", null)
+                        : new IntegrityFailed(context.name() + " is corrupt: it is cut in sealed segment " + segment);
             }
             int length = sealed.remaining() - SealGeometry.TAG_BYTES;
             ByteBuf out = ByteBufAllocator.DEFAULT.heapBuffer(Math.max(length, 1));
@@ -162,7 +161,7 @@ public final class UnsealStage {
                 }
             }
             throw new ForeignObject(
-                    context.name() + " opens under none of the " + keys.size() + " keys of the keyset", last);
+                    context.name() + " is corrupt or forged: its first block fails authentication", last);
         }
 
         private void openNext(SegmentPosition position, ByteBuffer plain) {
@@ -174,7 +173,7 @@ public final class UnsealStage {
                 opened.open(segment, position, sealed, plain);
             } catch (AuthenticationFailed e) {
                 throw new IntegrityFailed(
-                        context.name() + " is damaged: sealed segment " + segment + " does not open as "
+                        context.name() + " is corrupt: sealed segment " + segment + " does not open as "
                                 + (position == SegmentPosition.LAST ? "the last one" : "one in the middle"),
                         e);
             }

@@ -109,6 +109,31 @@ public record TimelineHistory(TimelineId timeline, List<Ancestor> ancestors) {
         ancestors.add(new Ancestor(left, end));
     }
 
+    /**
+     * Returns the history file of an ancestor, cut out of this timeline's file. PostgreSQL makes each file by adding an empty line and
+     * one entry to the file of the parent. Source: PostgreSQL 17, {@code writeTimeLineHistory} (timeline.c).
+     *
+     * @param text from which this history was parsed
+     * @return empty for the first timeline, and for one that is no ancestor
+     */
+    public Optional<String> textOf(TimelineId ancestor, String text) {
+        Matcher entry =
+                Pattern.compile("(?<=\n)\n?" + ancestor.number() + "\\s").matcher(text);
+        while (entry.find()) {
+            String before = text.substring(0, entry.start());
+            // The name of a restore point may contain text that looks like an entry.
+            try {
+                TimelineHistory earlier = parse(ancestor, before);
+                if (!earlier.ancestors.isEmpty() && descendsFrom(earlier)) {
+                    return Optional.of(before);
+                }
+            } catch (IllegalArgumentException noEntry) {
+                return Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns where an ancestor was left; empty if the timeline is no ancestor. */
     public Optional<Lsn> endOf(TimelineId ancestor) {
         return ancestors.stream()

@@ -244,6 +244,29 @@ final class WalFetcherTest {
         assertThat(doubt(bench.fetch("00000002.history")).doubt()).isEqualTo(Doubt.GAP);
     }
 
+    /** The archiver was behind during two promotions, and only the newer history file has arrived. */
+    @Test
+    void historyThatOnlyALaterTimelineHas_isCutOutOfThatOne() throws IOException {
+        String second = "1\t0/F00100\tat restore point \"a\"\n";
+        bench.required("a", store)
+                .offer(
+                        "00000003.history",
+                        (second + "\n2\t0/1100200\tno recovery target specified\n").getBytes(US_ASCII));
+        bench.push("00000003.history").block();
+
+        assertThat(answer(bench.fetch("00000002.history"))).isEqualTo(new Found("a"));
+        assertThat(bench.fetched()).isEqualTo(second.getBytes(US_ASCII));
+    }
+
+    @Test
+    void historyAboutWhichLaterTimelinesDisagree_isInDoubt() throws IOException {
+        bench.required("a", store).offer("00000003.history", "1\t0/F00100\tx\n\n2\t0/1100200\tx\n".getBytes(US_ASCII));
+        bench.offer("00000004.history", "1\t0/E00100\tx\n\n2\t0/1100200\tx\n".getBytes(US_ASCII));
+        bench.push("00000003.history").then(bench.push("00000004.history")).block();
+
+        assertThat(doubt(bench.fetch("00000002.history")).doubt()).isEqualTo(Doubt.GAP);
+    }
+
     /** A server that ends its recovery on the first timeline asks for its history file, which cannot exist. */
     @Test
     void historyOfTheFirstTimeline_isAbsent_thoughTheTimelineHasSegments() throws IOException {

@@ -79,6 +79,10 @@ public final class BackupBench implements AutoCloseable {
         this.settings = new BackupSettings(3, 4, 512 << 10, 2_000, scratch, "tidemark test");
     }
 
+    Scheduler cpu() {
+        return cpu;
+    }
+
     public Path scratch(String name) {
         return scratch.resolve(name);
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.backup.online.HeaderFiles;
 import io.tidemark.pipeline.backup.online.LiveReading;
 import io.tidemark.pipeline.backup.online.LiveReading.Part;
@@ -20,6 +21,11 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ByteRange;
+import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -168,15 +175,9 @@ final class FilesOfServerTest {
     }
 
     @Test
-    void backupWhoseParentLostALayout_startsAgainAsAFullOne() throws IOException {
+    void backupWhoseParentIsCorrupt_readsUntouchedFilesAgain() throws IOException {
         MemoryStore store = new MemoryStore();
-        bench.close();
-        bench = new BackupBench(bench.scratch("again"));
-        served = new ServedCluster(bench.cluster);
-        shelf = bench.shelf("local", store, Requirement.REQUIRED);
-        bench.dataDirectory = bench.cluster.root();
-        bench.archiveWal(shelf);
-        BackupLabel first = runLater().header().label();
+        BackupLabel first = firstBackupInto(store);
         for (String pack : shelf.names()) {
             if (pack.contains(first + "/pack/")) {
                 byte[] content = store.content(pack);
@@ -185,12 +186,40 @@ final class FilesOfServerTest {
             }
         }
 
-        BackupResult next = runLater();
+        BackupLabel next = runLater().header().label();
 
-        assertThat(next.header().backup()).isEqualTo(BackupKind.FULL);
-        for (StoredFile file : shelf.files(next.header().label()).values()) {
-            assertThat(shelf.content(next.header().label(), file)).hasSize((int) file.size());
+        assertThat(shelf.manifest(next))
+                .noneMatch(line ->
+                        line instanceof ManifestLine.Pack pack && pack.label().equals(first));
+        for (StoredFile file : shelf.files(next).values()) {
+            assertThat(shelf.content(next, file)).hasSize((int) file.size());
         }
+    }
+
+    @Test
+    void backupThatCannotReadItsParentsLayouts_startsAgainAsAFullOne() throws IOException {
+        AtomicBoolean refusing = new AtomicBoolean();
+        firstBackupInto(new ForwardingStore(new MemoryStore()) {
+            @Override
+            public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+                return refusing.get() && name.value().contains("/pack/")
+                        ? Flux.error(new AccessRefused("no ranges today", null))
+                        : super.get(name, range);
+            }
+        });
+        refusing.set(true);
+
+        assertThat(runLater().header().backup()).isEqualTo(BackupKind.FULL);
+    }
+
+    private BackupLabel firstBackupInto(ObjectStore store) throws IOException {
+        bench.close();
+        bench = new BackupBench(bench.scratch("again"));
+        served = new ServedCluster(bench.cluster);
+        shelf = bench.shelf("local", store, Requirement.REQUIRED);
+        bench.dataDirectory = bench.cluster.root();
+        bench.archiveWal(shelf);
+        return runLater().header().label();
     }
 
     private TreeSet<String> entries(BackupLabel label) {

@@ -8,6 +8,8 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.FixedKeyring;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
@@ -56,6 +58,17 @@ public final class Shelf implements AutoCloseable {
 
     PageDigests pageDigests() {
         return keyring.derivations().pages();
+    }
+
+    /** Returns the same repository as commands open it, through another store. The shelf closes its keys. */
+    Repository repository(ObjectStore through, Scheduler cpu) {
+        return new Repository(
+                name,
+                Requirement.REQUIRED,
+                through,
+                RepositoryMarker.of(CLUSTER, "0".repeat(32), BackupBench.NOW),
+                keyring,
+                new SealedObjects(through, CLUSTER, keyring, cpu));
     }
 
     SealedObjects objects() {

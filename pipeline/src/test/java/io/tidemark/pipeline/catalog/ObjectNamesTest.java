@@ -127,7 +127,7 @@ class ObjectNamesTest {
                 "7710995161739907408/stream/00000001/0000001700000000-00000016b374d848",
                 "7710995161739907408/backup/20261122T150000Z-0a1b2c",
                 "7710995161739907408/backup/20261322T150000Z-0a1b2c/manifest",
-                "7710995161739907408/backup/20261122T150000Z-0a1b2c/manifest.again.3364ee031880bac0",
+                "7710995161739907408/backup/20261122T150000Z-0a1b2c/intent/00000001.again.3364ee031880bac0",
                 "7710995161739907408/backup/20261122T150000Z-0a1b2c/pack/35/00001234",
                 "7710995161739907408/backup/20261122T150000Z-0a1b2c/pack/00001234",
                 "7710995161739907408/backup/20261122T150000Z-0a1b2c/intent/3",
@@ -144,10 +144,10 @@ class ObjectNamesTest {
     }
 
     @Test
-    void again_ofAManifest_isRefusedBecauseOneNameDecides() {
-        ObjectName manifest = ObjectNames.manifest(SYSTEM, LABEL);
+    void again_ofATombstone_isRefusedBecauseOneNameDecides() {
+        ObjectName tombstone = ObjectNames.tombstone(SYSTEM, LABEL, 1);
 
-        assertThatThrownBy(() -> ObjectNames.again(manifest, DIGEST)).hasMessageContaining("no .again. object of");
+        assertThatThrownBy(() -> ObjectNames.again(tombstone, DIGEST)).hasMessageContaining("no .again. object of");
     }
 
     @Test

@@ -44,7 +44,7 @@ final class CommandsTest {
 
     @Test
     void plannedCommandsAndOptions_areNotInThisVersion() {
-        for (String line : new String[] {"receive --synchronous", "verify --deep"}) {
+        for (String line : new String[] {"receive --synchronous"}) {
             assertThat(failure(line.split(" "))).as(line).isInstanceOf(NotInThisVersion.class);
         }
     }

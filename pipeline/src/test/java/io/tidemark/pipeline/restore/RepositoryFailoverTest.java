@@ -61,6 +61,20 @@ final class RepositoryFailoverTest {
     }
 
     @Test
+    void gapInOneRepository_doesNotHideWhyTheOtherCannotBeRestored() throws IOException {
+        small(NEW).store(paris);
+        small(NEW).store(oslo);
+        paris.wal(1, 4, 4);
+        paris.wal(1, 6, 6);
+        oslo.wal(1, 4, 6);
+        Files.createFile(Files.createDirectory(target).resolve("somebody's"));
+
+        assertThatThrownBy(() -> restored(dying(Integer.MAX_VALUE)))
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("not empty");
+    }
+
+    @Test
     void repositoryDiesAtAnyPoint_sameBackupInAnother_thatOneCompletesIt() throws IOException {
         small(NEW).store(paris);
         small(NEW).store(oslo);

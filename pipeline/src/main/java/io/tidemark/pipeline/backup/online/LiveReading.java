@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,7 +104,7 @@ public final class LiveReading implements AutoCloseable {
             }
             EarlierPages.Untouched untouched = earlier.untouched(entry);
             if (untouched != null) {
-                return Optional.of(new Part.Known(new Piece.Untouched(entry, untouched, Set.of())));
+                return Optional.of(new Part.Known(new Piece.Untouched(entry, untouched, Map.of())));
             }
             try {
                 return Optional.of(opened(entry, found.onDisk()));

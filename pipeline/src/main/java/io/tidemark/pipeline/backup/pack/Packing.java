@@ -37,7 +37,9 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +54,8 @@ public final class Packing implements AutoCloseable {
     private final int pageBytes;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
     private final ZstdCompressCtx zstd = new ZstdCompressCtx();
-    /** Numbers of all packs that files refer to, including those of earlier backups. */
-    private final Set<Integer> used = new TreeSet<>();
+    /** How many bytes the files need of each pack, by its number. Packs of earlier backups are included. */
+    private final Map<Integer, Long> used = new TreeMap<>();
 
     /** Captures of key files that only unchanged files refer to, which were not read again. */
     private final Set<Capture> keys = new HashSet<>();
@@ -102,14 +104,14 @@ public final class Packing implements AutoCloseable {
         packs.beginAbove(number);
     }
 
-    /** Returns the numbers of all packs that files refer to. Complete after the last piece. */
-    public synchronized Set<Integer> used() {
+    /** Returns how many bytes the files need of each pack, by its number. Complete after the last piece. */
+    public synchronized Map<Integer, Long> used() {
         return used;
     }
 
     /** Fails if a file refers to a pack that is not among these. Called after the last piece. */
     public synchronized void requireAmong(List<ManifestLine.Pack> stored) {
-        Set<Integer> missing = new TreeSet<>(used);
+        Set<Integer> missing = new TreeSet<>(used.keySet());
         stored.forEach(pack -> missing.remove(pack.number()));
         if (!missing.isEmpty()) {
             throw Tally.disorder("files refer to the packs " + missing + ", which were not stored");
@@ -164,8 +166,8 @@ public final class Packing implements AutoCloseable {
         SourceFile file = piece.file();
         FileStat stat = file.stat();
         EarlierPages.Untouched earlier = piece.earlier();
-        used.add(earlier.layout().pack());
-        used.addAll(piece.packs());
+        use(earlier.layout());
+        piece.packs().forEach((pack, bytes) -> used.merge(pack, bytes, Long::sum));
         if (earlier.key() != null) {
             keys.add(earlier.key());
         }
@@ -225,13 +227,17 @@ public final class Packing implements AutoCloseable {
             stored =
                     packs.append(packed, length, plain.length, file.file().path(), new PackIndexLine.Part.FileLayout());
         }
-        used.add(stored.pack());
+        use(stored);
         for (LayoutChunk chunk : layout.chunks()) {
             if (chunk instanceof LayoutChunk.Stored in) {
-                used.add(in.reference().pack());
+                use(in.reference());
             }
         }
         return stored;
+    }
+
+    private void use(ChunkReference chunk) {
+        used.merge(chunk.pack(), (long) chunk.storedLength(), Long::sum);
     }
 
     private void add(ManifestLine.Entry line, Evidence evidence) throws IOException {

@@ -16,10 +16,12 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -39,6 +41,9 @@ public final class EarlierPages {
     private final FileIndex files;
     private final @Nullable LayoutReader layouts;
     private final int pageBytes;
+
+    /** Packs that the new backup must not refer to. Filled by {@link ReusedPacks}, before any file is asked for. */
+    private final Set<Integer> avoided = ConcurrentHashMap.newKeySet();
 
     /**
      * A file that has not changed since an earlier backup read it.
@@ -138,6 +143,22 @@ public final class EarlierPages {
         return interrupted;
     }
 
+    Collection<Pack> packs() {
+        return packs.values();
+    }
+
+    List<Capture> captures() {
+        return captures;
+    }
+
+    FileIndex files() {
+        return files;
+    }
+
+    void avoid(Pack pack) {
+        avoided.add(pack.number());
+    }
+
     /** Returns the highest pack number in use. New packs get higher ones. */
     public int highestPack() {
         return packs.keySet().stream().reduce(0, Math::max);
@@ -159,7 +180,9 @@ public final class EarlierPages {
         return known == null || layouts == null
                 ? Mono.just(KnownFile.NONE)
                 : layouts.read(known.layout())
-                        .map(read -> isThere(read) ? new KnownFile(known.layout(), read, pageBytes) : KnownFile.NONE)
+                        .map(read -> isThere(read)
+                                ? new KnownFile(known.layout(), read, pageBytes, avoided)
+                                : KnownFile.NONE)
                         .onErrorReturn(
                                 error -> error instanceof TidemarkException || error instanceof StoreException,
                                 KnownFile.NONE);
@@ -193,14 +216,18 @@ public final class EarlierPages {
     }
 
     /**
-     * Returns the packs that hold an unchanged file's chunks. Fails if the file's layout cannot be read; then the file has to
+     * Returns how many bytes of each pack an unchanged file needs. Fails if the file's layout cannot be read; then the file has to
      * be read after all.
      */
-    public Mono<Set<Integer>> packs(Untouched file) {
+    public Mono<Map<Integer, Long>> packs(Untouched file) {
         return layouts == null
                 ? Mono.error(new IllegalStateException("a file of no backup"))
                 : layouts.packs(file.layout()).doOnNext(numbers -> {
-                    if (!packs.keySet().containsAll(numbers)) {
+                    if (avoided.contains(file.layout().pack()) || !Collections.disjoint(avoided, numbers.keySet())) {
+                        throw new IntegrityFailed(
+                                "backup " + parent() + " has an unchanged file in a pack that must not be used");
+                    }
+                    if (!packs.keySet().containsAll(numbers.keySet())) {
                         throw new IntegrityFailed("backup " + parent() + " does not name all packs that it refers to");
                     }
                 });

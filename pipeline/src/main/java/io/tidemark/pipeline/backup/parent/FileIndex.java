@@ -64,6 +64,17 @@ final class FileIndex {
         store(hash, entry);
     }
 
+    /** Makes the new backup read a file, even if nobody has touched it. */
+    void forgetStamp(long hash) {
+        table.putLong(place(hash) + STAMP, 0);
+    }
+
+    void forgetStamps() {
+        for (int place = 0; place < table.capacity(); place += PLACE_BYTES) {
+            table.putLong(place + STAMP, 0);
+        }
+    }
+
     @Nullable
     Entry find(FilePath path) {
         int place = place(hash(path));

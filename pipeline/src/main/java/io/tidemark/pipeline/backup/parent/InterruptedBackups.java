@@ -57,7 +57,7 @@ final class InterruptedBackups {
                 packs.add(new Pack(pack.number(), pack.label(), length));
             }
             hasIntent |= name instanceof CatalogName.Intent;
-            hasManifest |= name instanceof CatalogName.Manifest;
+            hasManifest |= name.original() instanceof CatalogName.Manifest;
         }
     }
 
@@ -91,7 +91,9 @@ final class InterruptedBackups {
                 ? pack.label()
                 : name instanceof CatalogName.Intent intent
                         ? intent.label()
-                        : name instanceof CatalogName.Manifest manifest ? manifest.label() : null;
+                        : name != null && name.original() instanceof CatalogName.Manifest manifest
+                                ? manifest.label()
+                                : null;
         if (name != null && label != null) {
             labels.computeIfAbsent(label, found -> new Left()).add(name, object.sizeBytes());
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** What an earlier backup has of one file. Does no I/O; can be used by any thread. */
 public final class KnownFile {
     /** A file that no earlier backup has. */
-    public static final KnownFile NONE = new KnownFile(null, Layout.inOrder(List.of(), null), 1);
+    public static final KnownFile NONE = new KnownFile(null, Layout.inOrder(List.of(), null), 1, Set.of());
 
     /** How much data a restore may have to decompress for a part of a file, in halves of that part's size. */
     private static final int MOST_EXPANDED_HALVES = 3;
@@ -24,10 +24,15 @@ public final class KnownFile {
     private final int pageBytes;
     private final PageList pages;
     private final List<PageRun> map;
+    private final Set<Integer> avoided;
 
-    /** @param reference where the layout is stored; null for none */
-    KnownFile(@Nullable ChunkReference reference, Layout layout, int pageBytes) {
-        this.reference = reference;
+    /**
+     * @param reference where the layout is stored; null for none
+     * @param avoided numbers of the packs that the new backup must not refer to
+     */
+    KnownFile(@Nullable ChunkReference reference, Layout layout, int pageBytes, Set<Integer> avoided) {
+        this.avoided = avoided;
+        this.reference = reference == null || avoided.contains(reference.pack()) ? null : reference;
         this.layout = layout;
         this.pageBytes = pageBytes;
         PageList known = layout.pages();
@@ -77,7 +82,14 @@ public final class KnownFile {
     }
 
     private boolean isKnown(long page, long digest) {
-        return page < pages.size() && pages.get((int) page) == digest;
+        return page < pages.size() && pages.get((int) page) == digest && !isAvoided(page);
+    }
+
+    private boolean isAvoided(long page) {
+        PageRun run = avoided.isEmpty() ? null : runOf(page);
+        return run != null
+                && layout.chunks().get(run.chunk()) instanceof LayoutChunk.Stored stored
+                && avoided.contains(stored.reference().pack());
     }
 
     private boolean isScattered(List<PagePlan.Run> runs, int changed, int pageCount) {

@@ -13,7 +13,6 @@ import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ByteRange;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
@@ -37,8 +36,8 @@ final class LayoutReader {
         return line(reference).map(line -> parsed(reference, line, LayoutLine::read));
     }
 
-    /** Returns the packs that hold the file's chunks. Fails in the same way. */
-    Mono<Set<Integer>> packs(ChunkReference reference) {
+    /** Returns how many bytes of each pack the file needs. Fails in the same way. */
+    Mono<Map<Integer, Long>> packs(ChunkReference reference) {
         return line(reference).map(line -> parsed(reference, line, LayoutLine::packs));
     }
 

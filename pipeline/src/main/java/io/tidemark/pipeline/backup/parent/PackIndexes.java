@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static java.util.Objects.requireNonNull;
+
 import com.github.luben.zstd.ZstdInputStream;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -20,11 +22,13 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Reads the index at the end of each pack to find out which files were stored completely. */
+/** Reads the index at the end of each pack, which says to which files its chunks belong. */
 final class PackIndexes {
     private static final int AT_ONCE = 8;
     private static final int AHEAD = 256;
@@ -37,39 +41,56 @@ final class PackIndexes {
         this.system = system;
     }
 
-    /** A file's layout. It is written after the file's last chunk, so the file is complete. */
-    private record Found(long hash, ChunkReference layout) {}
+    /** @param layout null for a chunk of the file's content. A layout is written after the file's last chunk, so the file is complete */
+    private record Found(long hash, @Nullable ChunkReference layout) {}
 
-    /** Adds the layouts in these packs to the index; later packs replace earlier ones. Emits the number of layouts. */
+    /**
+     * Adds the layouts in these packs to the index; later packs replace earlier ones. Emits the number of layouts. An index that
+     * cannot be read is skipped: then there is nothing to build on.
+     */
     Mono<Long> into(FileIndex files, IndexRoom room, List<Pack> packs) {
         return Flux.fromIterable(packs)
-                .flatMapSequential(this::layouts, AT_ONCE)
+                .flatMapSequential(
+                        pack -> lines(pack)
+                                .filter(found -> found.layout() != null)
+                                .onErrorComplete(PackIndexes::isExpected),
+                        AT_ONCE)
                 .publishOn(room.files(), AHEAD)
-                .doOnNext(found -> files.put(found.hash(), FileIndex.Entry.of(found.layout()), room))
+                .doOnNext(found -> files.put(found.hash(), FileIndex.Entry.of(requireNonNull(found.layout())), room))
                 .count();
     }
 
-    /** An index that cannot be read is skipped: then there is nothing to build on. */
-    private Flux<Found> layouts(Pack pack) {
+    /** Makes the new backup read all files that have chunks in these packs. If an index cannot be read, it reads every file. */
+    Mono<Void> readAgain(FileIndex files, IndexRoom room, Collection<Pack> packs) {
+        return Flux.fromIterable(packs)
+                .flatMapSequential(this::lines, AT_ONCE)
+                .publishOn(room.files(), AHEAD)
+                .doOnNext(found -> files.forgetStamp(found.hash()))
+                .then()
+                .onErrorResume(PackIndexes::isExpected, unreadable -> Mono.fromRunnable(files::forgetStamps));
+    }
+
+    private Flux<Found> lines(Pack pack) {
         ObjectName name = ObjectNames.pack(system, pack.label(), pack.number());
         long length = SealGeometry.plainLength(pack.objectLength());
         return objects.facts(name)
                 .map(facts -> facts.whole("index").orElse(length))
                 .flatMap(offset -> Buffers.bytes(
                         objects.content(name, ByteRange.of(offset, length - offset), pack.objectLength())))
-                .flatMapIterable(end -> layouts(pack, end))
-                .onErrorResume(PackIndexes::isExpected, unreadable -> Flux.empty());
+                .flatMapIterable(end -> lines(pack, end));
     }
 
-    private static List<Found> layouts(Pack pack, byte[] end) {
+    private static List<Found> lines(Pack pack, byte[] end) {
         try (BufferedReader lines = new BufferedReader(
                 new InputStreamReader(new ZstdInputStream(new ByteArrayInputStream(end)), StandardCharsets.UTF_8))) {
             return lines.lines()
                     .map(line -> PackIndexLine.read(line.getBytes(StandardCharsets.UTF_8)))
-                    .filter(line -> line.what() instanceof PackIndexLine.Part.FileLayout)
                     .map(line -> new Found(
                             FileIndex.hash(line.path()),
-                            new ChunkReference(pack.number(), line.offset(), line.storedLength(), line.length())))
+                            line.what() instanceof PackIndexLine.Part.FileLayout
+                                    ? new ChunkReference(
+                                            pack.number(), line.offset(), line.storedLength(), line.length())
+                                    : null))
                     .toList();
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             throw new IntegrityFailed("the index of pack " + pack.label() + "/" + pack.number() + ": " + e, e);

@@ -1,10 +1,5 @@
 package io.tidemark.pipeline.backup.parent;
 
-import static io.tidemark.sinks.InTurn.inTurn;
-
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
@@ -16,17 +11,14 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Seen;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageChecksums;
+import io.tidemark.pipeline.catalog.pack.PackListing;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -87,27 +79,12 @@ final class ParentReading {
      * restored.
      */
     Mono<Void> requirePacks(SealedObjects repository) {
-        return Mono.defer(() -> {
-            Set<Pack> missing = new HashSet<>(packs.values());
-            Set<BackupLabel> labels = new TreeSet<>();
-            missing.forEach(pack -> labels.add(pack.label()));
-            return Flux.fromIterable(labels)
-                    .transform(inTurn(label -> repository.list(ObjectNames.packPrefix(system, label)), 1))
-                    .doOnNext(object -> ObjectNames.parse(object.name())
-                            .filter(CatalogName.Pack.class::isInstance)
-                            .map(CatalogName.Pack.class::cast)
-                            .ifPresent(
-                                    name -> missing.remove(new Pack(name.number(), name.label(), object.sizeBytes()))))
-                    .then(Mono.fromRunnable(() -> requireNone(missing)));
-        });
-    }
-
-    private static void requireNone(Set<Pack> missing) {
-        if (!missing.isEmpty()) {
-            Pack one = missing.iterator().next();
-            throw new IntegrityFailed("a repository lacks " + missing.size()
-                    + " of its packs, or has them in another length: " + one.label() + "/" + one.number());
-        }
+        return PackListing.faults(repository, system, packs.values())
+                .filter(faults -> !faults.isEmpty())
+                .flatMap(faults -> Mono.error(new IntegrityFailed(
+                        "a repository lacks " + faults.size() + " of its packs, or has them in another length: "
+                                + faults.get(0).pack().label() + "/"
+                                + faults.get(0).pack().number())));
     }
 
     EarlierPages pages(Header header, SealedObjects repository) {

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /** The unit in which a data directory is read, from disk or from a server: a chunk of a file, or an entry without content. */
 public sealed interface Piece {
@@ -22,9 +22,10 @@ public sealed interface Piece {
      *
      * @param packs the packs that hold its chunks; empty until they are looked up
      */
-    public record Untouched(SourceFile file, EarlierPages.Untouched earlier, Set<Integer> packs) implements Piece {
+    public record Untouched(SourceFile file, EarlierPages.Untouched earlier, Map<Integer, Long> packs)
+            implements Piece {
         public Untouched {
-            packs = Set.copyOf(packs);
+            packs = Map.copyOf(packs);
         }
 
         public Evidence.Sent evidence() {

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
@@ -15,15 +15,14 @@ import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.pack.PackListing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -84,35 +83,26 @@ public final class BackupClosure {
     /** Reads the lines before the files and stops there. */
     private Flux<ManifestLine> head() {
         ObjectName name = ObjectNames.manifest(system.system(), backup.label());
-        return ManifestReader.lines(repository.objects().file(name), name + " in " + repository)
-                .takeWhile(line -> switch (line.kind()) {
-                    case HEADER, ABANDONED, PACK, TABLESPACE, CAPTURE -> true;
-                    case FILE, FOOTER -> false;
-                });
+        return ManifestReader.head(repository.objects().file(name), name + " in " + repository);
     }
 
-    /** A backup of a stopped directory contains its WAL among its files. */
+    /** Packs that another store lacks are no damage: they have not been copied yet. */
     private List<String> wrongPacks(List<ManifestLine> head) {
-        Map<ObjectName, Long> expected = new HashMap<>();
-        Set<BackupLabel> labels = new TreeSet<>();
-        for (ManifestLine line : head) {
-            if (line instanceof ManifestLine.Pack pack) {
-                expected.put(ObjectNames.pack(system.system(), pack.label(), pack.number()), pack.objectLength());
-                labels.add(pack.label());
-            }
-        }
-        List<String> faults = new ArrayList<>();
-        for (BackupLabel label : labels) {
-            awaitEach(looked.list(ObjectNames.packPrefix(system.system(), label)), object -> {
-                Long length = expected.remove(object.name());
-                if (length != null && length != object.sizeBytes()) {
-                    faults.add(object.name().value() + " (" + object.sizeBytes() + " bytes, not " + length + ")");
-                }
-            });
-        }
-        expected.keySet().forEach(name -> faults.add(name.value()));
-        faults.sort(null);
-        return faults;
+        List<ManifestLine.Pack> packs = head.stream()
+                .filter(ManifestLine.Pack.class::isInstance)
+                .map(ManifestLine.Pack.class::cast)
+                .toList();
+        return await(
+                        looked.equals(repository.store())
+                                ? PackListing.faults(repository.objects(), system.system(), packs)
+                                : PackListing.lacking(looked::list, system.system(), packs))
+                .stream()
+                .map(fault -> fault.name()
+                        + (fault.found() == null
+                                ? ""
+                                : " (" + fault.found() + " bytes, not "
+                                        + fault.pack().objectLength() + ")"))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private List<String> missingWal(Header header) {
@@ -147,6 +137,9 @@ public final class BackupClosure {
     }
 
     private boolean has(ObjectName name) {
-        return awaitOptional(looked.stat(name)).isPresent();
+        return awaitOptional(looked.stat(name)
+                        .switchIfEmpty(
+                                looked.list(ObjectNames.againPrefix(name)).next()))
+                .isPresent();
     }
 }

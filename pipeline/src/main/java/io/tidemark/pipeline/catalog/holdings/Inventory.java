@@ -13,12 +13,16 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.ProofName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.TimelineMark;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.DamageRecords;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
@@ -29,6 +33,7 @@ import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoredObject;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -78,6 +83,8 @@ public final class Inventory {
     private final Part<StoredRivals> rivals = new Part<>(this::listRivals);
     private final Part<List<RivalWal>> rivalWal = new Part<>(this::readRivalWal);
 
+    private final Part<KnownDamage> damage = new Part<>(this::readDamage);
+
     /** A value that is read once. */
     private static final class Part<T> {
         private final Supplier<T> reading;
@@ -110,10 +117,11 @@ public final class Inventory {
     }
 
     /**
-     * Returns the systems in one listing of a whole repository, and then reads what was removed. That answers {@link #segments}, {@link #histories},
-     * {@link #manifests}, {@link #expiredWal} and {@link #marks}. No backup is opened.
+     * Lists a whole repository once, and returns an inventory for each system. Afterwards {@link #segments}, {@link #histories},
+     * {@link #manifests}, {@link #expiredWal}, {@link #marks} and {@link #damage()} need no request. Backups are opened only if there is damage.
      *
-     * @param others is told the objects that an inventory only counts: conflicting WAL, and segments that are stored only under pg_tde's encryption
+     * @param others gets the names that an inventory does not keep: those of conflicting WAL, and of segments that are stored only
+     *     under pg_tde's encryption
      */
     public static List<Inventory> ofListing(
             Flux<StoredObject> listing, SealedObjects objects, BiConsumer<SystemIdentifier, CatalogName> others) {
@@ -126,6 +134,7 @@ public final class Inventory {
             inventory.expiredWal();
             inventory.marks();
             inventory.manifests();
+            inventory.damage();
         }
         return List.copyOf(systems.values());
     }
@@ -135,6 +144,7 @@ public final class Inventory {
         inventory.wal.value = new StoredWal();
         inventory.labels.value = new StoredBackups(objects, system);
         inventory.marks.value = TimelineMarks.NONE;
+        inventory.damage.value = KnownDamage.NONE;
         return inventory;
     }
 
@@ -144,6 +154,8 @@ public final class Inventory {
         if (name instanceof TimelineMark) {
             // Only a system that has marks is asked for them.
             marks.value = null;
+        } else if (name instanceof ProofName.OfDamage) {
+            damage.value = null;
         } else if (name.original() instanceof CatalogName.Rival
                 || name.original() instanceof CatalogName.AsFound found
                         && !normalSegments().contains(found.segment())) {
@@ -324,6 +336,20 @@ public final class Inventory {
                         .thenComparing(Header::label)
                         .reversed())
                 .toList();
+    }
+
+    /** Returns the damage that the repository remembers, as far as it matters. */
+    public KnownDamage damage() {
+        return damage.get();
+    }
+
+    private KnownDamage readDamage() {
+        return damage(await(new DamageRecords(objects, system).current()));
+    }
+
+    /** Returns what other findings than the remembered ones would mean. */
+    public KnownDamage damage(Collection<Damage> found) {
+        return DamageReach.of(objects, this, found);
     }
 
     /** Returns the number of files that came with other content than the stored ones. */

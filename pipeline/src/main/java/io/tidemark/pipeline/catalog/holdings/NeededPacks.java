@@ -48,7 +48,9 @@ public final class NeededPacks {
                 .flatMapMany(marks -> repository
                         .objects()
                         .names(ObjectNames.backupPrefix(system))
-                        .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
+                        .mapNotNull(name -> ObjectNames.parse(name)
+                                .map(CatalogName::original)
+                                .orElse(null))
                         .ofType(CatalogName.Manifest.class)
                         .filter(manifest -> !removed.contains(manifest.label()))
                         .filterWhen(manifest -> marks.of(manifest.label())
@@ -58,11 +60,7 @@ public final class NeededPacks {
     }
 
     private static Flux<ManifestLine.Pack> packs(Repository repository, ObjectName name) {
-        return ManifestReader.lines(repository.objects().file(name), name + " in " + repository)
-                .takeWhile(line -> switch (line.kind()) {
-                    case HEADER, ABANDONED, PACK -> true;
-                    case TABLESPACE, CAPTURE, FILE, FOOTER -> false;
-                })
+        return ManifestReader.head(repository.objects().file(name), name + " in " + repository)
                 .ofType(ManifestLine.Pack.class)
                 .onErrorMap(
                         io.tidemark.sinks.ObjectMissing.class,

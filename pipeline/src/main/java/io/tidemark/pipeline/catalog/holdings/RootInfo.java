@@ -28,7 +28,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
         systems = List.copyOf(systems);
     }
 
-    /** Reads all that a report or a maintenance run asks of each system: {@link Inventory#timelines}, {@link Inventory#backups} and the conflicting WAL. */
+    /** Reads all that a report or a maintenance run asks of each system: {@link Inventory#timelines}, {@link Inventory#backups}, the conflicting WAL and the damage. */
     public static RootInfo of(Repository repository) {
         List<Inventory> systems = new ArrayList<>();
         for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
@@ -36,6 +36,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
             inventory.timelines();
             inventory.backups();
             inventory.rivalWal();
+            inventory.damage();
             systems.add(inventory);
         }
         return new RootInfo(

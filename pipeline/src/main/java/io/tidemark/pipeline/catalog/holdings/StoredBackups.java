@@ -53,9 +53,12 @@ final class StoredBackups {
     void add(CatalogName name, long sizeBytes) {
         if (name instanceof CatalogName.Intent intent) {
             listed.merge(intent.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 0), BackupObjects::and);
-        } else if (name instanceof CatalogName.Pack pack) {
-            listed.merge(pack.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 1), BackupObjects::and);
-        } else if (name instanceof CatalogName.Manifest manifest) {
+        } else if (name.original() instanceof CatalogName.Pack pack) {
+            listed.merge(
+                    pack.label(),
+                    new BackupObjects(/* hasManifest= */ false, sizeBytes, name.equals(pack) ? 1 : 0),
+                    BackupObjects::and);
+        } else if (name.original() instanceof CatalogName.Manifest manifest) {
             listed.merge(
                     manifest.label(), new BackupObjects(/* hasManifest= */ true, sizeBytes, 0), BackupObjects::and);
         }

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +73,11 @@ public final class LayoutLine {
     }
 
     /**
-     * Returns the numbers of the packs that contain a layout's chunks. Reads only the chunks, which come first in the line.
+     * Returns the stored length of a layout's chunks, by the number of their pack. Reads only the chunks, which come first in the line.
      *
      * @throws IllegalArgumentException naming the reason
      */
-    public static Set<Integer> packs(byte[] line) {
+    public static Map<Integer, Long> packs(byte[] line) {
         try (JsonReader in = JsonTree.reader(ByteBuffer.wrap(line))) {
             in.beginObject();
             if (!in.nextName().equals("chunks")) {
@@ -85,8 +85,9 @@ public final class LayoutLine {
             }
             return chunks(in).stream()
                     .filter(LayoutChunk.Stored.class::isInstance)
-                    .map(chunk -> ((LayoutChunk.Stored) chunk).reference().pack())
-                    .collect(Collectors.toSet());
+                    .map(chunk -> ((LayoutChunk.Stored) chunk).reference())
+                    .collect(Collectors.groupingBy(
+                            ChunkReference::pack, Collectors.summingLong(ChunkReference::storedLength)));
         } catch (IOException | IllegalStateException | ArithmeticException e) {
             throw new IllegalArgumentException("no layout: " + e.getMessage(), e);
         }

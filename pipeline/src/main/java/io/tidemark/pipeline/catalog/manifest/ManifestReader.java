@@ -33,6 +33,11 @@ public final class ManifestReader {
         });
     }
 
+    /** Returns the lines before the files, which name all objects that the backup needs, and reads no further. */
+    public static Flux<ManifestLine> head(Flux<ByteBuf> content, String name) {
+        return lines(content, name).takeWhile(line -> line.kind().compareTo(ManifestLine.Kind.FILE) < 0);
+    }
+
     /** If this method fails, the operator that called it discards the buffer. */
     private static List<ManifestLine> parsed(ManifestParser parser, ByteBuf buffer) {
         List<ManifestLine> lines = new ArrayList<>();

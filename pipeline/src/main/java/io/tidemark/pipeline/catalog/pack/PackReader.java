@@ -11,7 +11,6 @@ import io.tidemark.sinks.ObjectName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -129,7 +128,8 @@ public final class PackReader {
             synchronized (headers) {
                 Mono<SealHeader> header = headers.computeIfAbsent(
                         pack,
-                        missing -> objects.opening(missing)
+                        missing -> objects.exactly()
+                                .opening(missing)
                                 .doOnError(e -> forgetHeader(missing))
                                 .cache());
                 if (headers.size() > HEADERS) {
@@ -161,9 +161,15 @@ public final class PackReader {
             return Mono.error(
                     new IntegrityFailed(pack + " of " + sealedLength + " bytes cannot hold " + range + " of content"));
         }
-        Flux<ByteBuf> content = header(pack).flatMapMany(header -> objects.content(pack, header, range, sealedLength));
-        return Buffers.fold(content, () -> new Collected(pack, range), Collected::add)
-                .map(Collected::bytes);
+        return objects.read(
+                pack,
+                found -> Buffers.fold(
+                                header(found)
+                                        .flatMapMany(header ->
+                                                objects.exactly().content(found, header, range, sealedLength)),
+                                () -> new Collected(pack, range),
+                                Collected::add)
+                        .map(Collected::bytes));
     }
 
     /** Collects the bytes of a range. For one thread at a time. */

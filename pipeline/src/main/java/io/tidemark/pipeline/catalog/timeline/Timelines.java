@@ -54,6 +54,11 @@ public final class Timelines {
         return new Timelines(known, wal, size, some);
     }
 
+    /** Returns the same timelines with other WAL. */
+    public Timelines with(SegmentRuns other) {
+        return new Timelines(known, other, size, abandoned);
+    }
+
     /** Whether no restore ends on this timeline unless the user names it. A path may still lead through it. */
     public boolean isAbandoned(TimelineId timeline) {
         return abandoned.contains(timeline);
@@ -135,9 +140,7 @@ public final class Timelines {
 
     /** Whether no WAL is missing on the path between a backup's redo position and another position. */
     private boolean replays(Header backup, TimelinePath path, Lsn until) {
-        return !WalReach.unbroken(path, path.segmentAt(backup.redo(), size), size, wal)
-                .end(size)
-                .isBefore(until);
+        return !WalReach.unbroken(path, backup, wal).isBefore(until);
     }
 
     /** Returns the first and the last segment of a timeline that the path does not read to its end; empty if there is none. */

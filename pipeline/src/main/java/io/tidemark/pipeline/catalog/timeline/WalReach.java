@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param through the last segment before the first gap; null if {@code first} itself is missing
  * @param segments the number of segments from {@code first} to {@code through}
  * @param storedBytes about how many bytes these segments take in the repository
- * @param gaps the missing segments after {@code through}; empty if no later segment is there
+ * @param gaps the missing segments after {@code through}; empty if neither a later segment nor a history file shows that there were more
  */
 public record WalReach(
         WalSegmentName first, @Nullable WalSegmentName through, long segments, long storedBytes, List<Gap> gaps) {
@@ -50,6 +51,11 @@ public record WalReach(
             WalSegmentName missing = path.segmentAt(before.end(size), size);
             Optional<WalSegmentName> next = next(path, missing, size, wal);
             if (next.isEmpty()) {
+                // A history file proves that all segments before the beginning of its timeline were written.
+                Lsn written = path.legs().get(path.legs().size() - 1).begin().alignedDown(size.bytes());
+                if (before.end(size).isBefore(written)) {
+                    gaps.add(new Gap(missing, path.segmentAt(written.plus(-1), size)));
+                }
                 break;
             }
             gaps.add(new Gap(missing, path.segmentAt(next.get().start(size).plus(-1), size)));
@@ -71,6 +77,12 @@ public record WalReach(
             bytes += read.storedBytes();
         }
         return new WalReach(first, through, segments, bytes, List.of());
+    }
+
+    /** Returns how far a recovery from a backup gets along a path. */
+    public static Lsn unbroken(TimelinePath path, Header backup, SegmentRuns wal) {
+        WalSegmentSize size = backup.cluster().segmentSize();
+        return unbroken(path, path.segmentAt(backup.redo(), size), size, wal).end(size);
     }
 
     /** Returns the segments that recovery needs between two stored ones on a path, with one span for each timeline. */

@@ -102,7 +102,8 @@ public record RecoveryProbe(
             (spare ? report.changing(Finding::asWarning) : report)
                     .fail(
                             FailureKind.INTEGRITY,
-                            checked + ": no restore gets beyond " + at(span.until()) + ", for WAL is missing: "
+                            checked + ": no restore gets beyond " + at(span.until()) + ", for WAL is "
+                                    + (isCorrupt(info, missing.get(0)) ? "corrupt: " : "missing: ")
                                     + OlderGaps.named(info, missing.get(0))
                                     + (missing.size() > 1 ? ", and more behind that" : ""),
                             "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
@@ -110,6 +111,12 @@ public record RecoveryProbe(
                                     + " brings what another repository has; tidemark archive-push stores one that is still in pg_wal");
         }
         OlderGaps.of(report.probe(), checked, info, missing).forEach(report::add);
+    }
+
+    private static boolean isCorrupt(RootInfo info, WalSegmentName segment) {
+        return info.systems().stream()
+                .anyMatch(system ->
+                        system.damage().blocks(segment) && system.segments().contains(segment));
     }
 
     private Finding whole(String probe, CheckedRepository checked, Span span) {

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
@@ -15,7 +16,7 @@ import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.util.List;
 
-/** Checks whether a repository has everything that its backups need. */
+/** Checks whether a repository has everything that its backups need, and whether it remembers damage. */
 public record ClosureProbe(CheckedRepository checked) implements Probe {
     private static final int MOST_NAMED = 5;
 
@@ -24,6 +25,7 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         checked.examine(report, (weighing, repository) -> {
             RootInfo info = await(checked.inventory());
             for (Inventory system : info.systems()) {
+                remembered(weighing, system.damage().findings());
                 system.backups().forEach(backup -> ofBackup(weighing, repository, system, backup));
                 system.timelines().forEach(timeline -> ofTimeline(weighing, system, timeline));
             }
@@ -31,6 +33,18 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
                 sound(weighing, info);
             }
         });
+    }
+
+    private void remembered(ProbeReport report, List<KnownDamage.Finding> findings) {
+        if (!findings.isEmpty()) {
+            report.fail(
+                    FailureKind.INTEGRITY,
+                    checked + ": " + findings.get(0)
+                            + (findings.size() == 1
+                                    ? ""
+                                    : "; and " + (findings.size() - 1) + " more objects are corrupt or missing"),
+                    "take a new backup now (tidemark backup). tidemark verify says what is affected, and with --repair it takes sound objects from another repository");
+        }
     }
 
     private void ofBackup(ProbeReport report, Repository repository, Inventory system, Backup backup) {

@@ -6,12 +6,14 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.AuditReport;
@@ -77,6 +79,8 @@ record InfoReport(
             @Json.IfPresent @Nullable Integer segmentSize,
             List<OfTimeline> timelines,
             List<OfBackup> backups,
+            @Json.Inline LiveBytes.@Nullable Total packs,
+            List<ShownDamage> damage,
             long rivals,
             List<OfRivals> rivalWal,
             @Json.Inline @Nullable Recovery recovery,
@@ -94,7 +98,11 @@ record InfoReport(
                     system.timelines().stream()
                             .map(one -> OfTimeline.of(one, keys))
                             .toList(),
-                    system.backups().stream().map(one -> OfBackup.of(one, keys)).toList(),
+                    system.backups().stream()
+                            .map(one -> OfBackup.of(one, system.damage(), keys))
+                            .toList(),
+                    contents.packs().get(system.system()),
+                    ShownDamage.of(system.damage()),
                     system.rivals(),
                     system.rivalWal().stream()
                             .map(one -> new OfRivals(
@@ -195,10 +203,11 @@ record InfoReport(
             long storedBytes,
             @Json.Inline @Nullable Extent extent,
             boolean held,
+            boolean damaged,
             @Json.IfPresent @Nullable Instant expires,
             @Json.IfPresent @Nullable String problem,
             @Json.IfPresent AuditReport.@Nullable OfBackup pgTde) {
-        static OfBackup of(RootInfo.Backup one, @Nullable AuditedSystem keys) {
+        static OfBackup of(RootInfo.Backup one, KnownDamage damage, @Nullable AuditedSystem keys) {
             return new OfBackup(
                     one.label(),
                     one.state(),
@@ -206,6 +215,7 @@ record InfoReport(
                     one.storedBytes(),
                     Extent.of(one.header()),
                     one.held(),
+                    damage.affects(one.label()),
                     one.expiring() == null ? null : one.expiring().until(),
                     one.problem(),
                     keysOf(one.label(), keys));

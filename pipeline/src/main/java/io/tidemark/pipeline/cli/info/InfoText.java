@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the report of {@code info} as text. It also compares the repositories with each other. */
 final class InfoText {
+    private static final int MOST_DAMAGE = 10;
+
     private final String cluster;
     private final List<Answer<Contents>> looks;
     private final TreeMap<SystemIdentifier, WalSegmentName> newest = new TreeMap<>();
@@ -107,6 +111,8 @@ final class InfoText {
             }
             info.systems().forEach(system -> {
                 add(lines, system);
+                add(lines, contents.packs().get(system.system()));
+                add(lines, system.damage());
                 add(lines, contents.recoverable().get(system.system()));
             });
             lags(look).forEach(lag -> lines.add("  lags        " + lag));
@@ -141,7 +147,9 @@ final class InfoText {
         if (system.backups().isEmpty()) {
             lines.add("    backup    none");
         }
-        system.backups().forEach(backup -> lines.add("    backup    " + text(backup)));
+        system.backups()
+                .forEach(backup -> lines.add("    backup    " + text(backup)
+                        + (system.damage().affects(backup.label()) ? ", DAMAGED" : "")));
         if (system.rivals() > 0) {
             lines.add("    rivals    " + system.rivals() + " files came with other content than the stored ones");
         }
@@ -150,6 +158,20 @@ final class InfoText {
             lines.add("      stored    " + side(rivals.stored()));
             lines.add("      refused   " + side(rivals.refused()));
         });
+    }
+
+    private static void add(List<String> lines, LiveBytes.@Nullable Total packs) {
+        if (packs != null && packs.liveBytes() > 0) {
+            lines.add("    packs     " + Amounts.size(packs.liveBytes()) + " live, " + Amounts.size(packs.deadBytes())
+                    + " dead");
+        }
+    }
+
+    private static void add(List<String> lines, KnownDamage damage) {
+        damage.findings().stream()
+                .limit(MOST_DAMAGE)
+                .forEach(finding -> lines.add("    DAMAGED   " + Printable.of(finding.toString())));
+        count(lines, damage.findings().size() - MOST_DAMAGE, "more damaged objects; tidemark verify lists them");
     }
 
     private static void add(List<String> lines, @Nullable Recoverable moments) {

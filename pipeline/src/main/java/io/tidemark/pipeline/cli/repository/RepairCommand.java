@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
                         + " delete are listed.",
         footer = {"tidemark repair --dry-run", "tidemark repair --older-than 2h --repository paris"})
 public final class RepairCommand implements Verb {
-    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,4})([mhd])");
+    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,4})([smhd])");
     private static final int SHOWN = 20;
 
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
@@ -56,7 +56,7 @@ public final class RepairCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        Duration age = age(olderThan);
+        Duration age = time("--older-than", olderThan);
         RepairOperation repair = new RepairOperation(context, context.cluster());
         long refused = 0;
         for (RepositorySettings settings : context.configuration().repositories(chosen)) {
@@ -70,13 +70,14 @@ public final class RepairCommand implements Verb {
         return told(refused);
     }
 
-    static Duration age(String text) {
+    static Duration time(String option, String text) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw new UsageError("--older-than '" + Printable.of(text) + "', expected such as 90m, 24h or 7d");
+            throw new UsageError(option + " '" + Printable.of(text) + "', expected such as 90m, 24h or 7d");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
+            case "s" -> Duration.ofSeconds(number);
             case "m" -> Duration.ofMinutes(number);
             case "h" -> Duration.ofHours(number);
             default -> Duration.ofDays(number);

@@ -59,8 +59,16 @@ public final class ScheduleSettings {
                     + " backup should have begun; without a schedule it warns after 36 hours.",
             "8d");
 
+    private static final Setting<CronExpression> VERIFY = new Setting<>(
+            "cluster.*.verify.schedule",
+            new CronText(),
+            null,
+            Disclosure.OPEN,
+            "When the service runs `tidemark verify`, which reads back all that the kept backups and their WAL need, in every repository. An interrupted run goes on where it ended.",
+            "0 4 * * 0");
+
     /** The schedules of other jobs than backups. Each is named {@code cluster.*.<command>.schedule}. */
-    public static final List<Setting<CronExpression>> JOBS = List.of(RehearsalSettings.SCHEDULE);
+    public static final List<Setting<CronExpression>> JOBS = List.of(RehearsalSettings.SCHEDULE, VERIFY);
 
     /** Sorted by command, because the settings of one command must stand together in a configuration file. */
     static final List<Setting<?>> ALL = Stream.<List<? extends Setting<?>>>of(

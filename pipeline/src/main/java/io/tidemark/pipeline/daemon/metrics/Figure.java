@@ -100,6 +100,11 @@ enum Figure {
             "how often WAL is missing behind the latest moment, although newer WAL is stored",
             "cluster",
             "repository"),
+    DAMAGED(
+            "tidemark_damaged_objects",
+            "objects that kept backups or their WAL need, and that were found corrupt or missing",
+            "cluster",
+            "repository"),
     BEHIND(
             "tidemark_repository_behind_segments",
             "how many segments another repository of the cluster is ahead",

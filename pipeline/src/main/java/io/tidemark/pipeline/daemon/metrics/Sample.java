@@ -146,6 +146,7 @@ record Sample(Figure figure, List<String> labels, double value) {
             samples.add(Figure.RECOVERABLE_FROM, span.from(), cluster, name);
             samples.add(Figure.RECOVERABLE_UNTIL, span.until(), cluster, name);
             samples.add(Figure.GAPS, span.gaps(), cluster, name);
+            samples.add(Figure.DAMAGED, span.damagedObjects(), cluster, name);
             samples.add(Figure.BEHIND, repository.behind(), cluster, name);
         }
     }

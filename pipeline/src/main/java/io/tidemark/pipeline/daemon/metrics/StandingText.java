@@ -179,6 +179,14 @@ final class StandingText {
     }
 
     private void add(@Nullable Span span, Duration allowedAge) {
+        if (span != null && span.damagedObjects() > 0) {
+            facts.add(new Fact(
+                    Of.REPOSITORY,
+                    "damage",
+                    span.damagedObjects()
+                            + " objects are corrupt or missing: run 'tidemark backup' now, then 'tidemark verify'",
+                    Tone.PROBLEM));
+        }
         Instant last = span == null ? null : span.lastBackup();
         if (span == null || last == null) {
             facts.add(new Fact(

@@ -20,6 +20,7 @@ record JobKind(String command, String noun, Work work) {
     /** If several jobs of a cluster are due, they begin in this order. */
     static final List<JobKind> ALL = List.of(
             BACKUP,
+            new JobKind("verify", "verification", SlotVerification::run),
             new JobKind(
                     "rehearse",
                     "rehearsal",

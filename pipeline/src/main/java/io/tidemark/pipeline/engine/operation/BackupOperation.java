@@ -15,8 +15,12 @@ import io.tidemark.pipeline.backup.DirectoryBackup;
 import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.JsonLines;
 import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.ProofName;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SmallDocuments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
@@ -37,6 +41,7 @@ import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -244,6 +249,7 @@ public final class BackupOperation {
     }
 
     private Finished finished(BackupResult result) {
+        markPublished(result);
         List<Expired> expiry = expire(result);
         List<LockReport> locks = opened.stream()
                 .map(repository -> LockExtension.run(repository, context.clock()))
@@ -277,5 +283,23 @@ public final class BackupOperation {
             }
         }
         return expiry;
+    }
+
+    /** Lets {@code verify} tell a lost manifest from an interrupted backup. The backup exists without the mark, so this may fail. */
+    private void markPublished(BackupResult result) {
+        BackupLabel label = result.header().label();
+        ObjectName name = new ProofName.Published(result.header().cluster().systemIdentifier(), label).objectName();
+        byte[] line =
+                JsonLines.line(out -> out.name("format").value(1).name("label").value(label.value()));
+        awaitDone(Flux.fromIterable(opened)
+                .filter(repository -> result.repositories().contains(repository.name()))
+                .flatMap(repository -> SmallDocuments.put(
+                                repository.objects(),
+                                name,
+                                "published",
+                                line,
+                                context.clock().instant())
+                        .timeout(INDEX_PATIENCE, context.cpu())
+                        .onErrorComplete()));
     }
 }

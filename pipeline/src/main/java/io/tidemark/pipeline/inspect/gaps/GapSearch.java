@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
@@ -33,8 +34,10 @@ public final class GapSearch {
     private final ArchivedLog log;
     private final WalSegmentSize size;
     private final Inventory holdings;
+    private final KnownDamage damage;
 
-    private GapSearch(ArchivedLog log, Inventory holdings) {
+    GapSearch(ArchivedLog log, Inventory holdings, KnownDamage damage) {
+        this.damage = damage;
         this.log = log;
         this.size = log.segmentSize();
         this.holdings = holdings;
@@ -71,17 +74,15 @@ public final class GapSearch {
             // contain a newer segment but not the one before it.
             boolean whole = first.timelines().stream()
                     .allMatch(timeline -> timeline.gaps().isEmpty());
-            return new GapSearch(log, whole ? first : new Inventory(repository, log.system())).report();
+            Inventory holdings = whole ? first : new Inventory(repository, log.system());
+            return new GapSearch(log, holdings, holdings.damage()).report();
         });
     }
 
     private Report report() {
         List<Timeline> timelines = holdings.timelines();
-        List<LogSpan> spans = timelines.stream()
-                .flatMap(timeline -> holdings.segments().extent(timeline.timeline()).stream())
-                .toList();
-        List<List<WalGap>> paths =
-                ArchivedPath.all(log, holdings, spans).stream().map(this::gaps).toList();
+
+        List<List<WalGap>> paths = paths().stream().map(this::gaps).toList();
         Map<WalSegmentName, WalGap> all = new TreeMap<>();
         paths.forEach(gaps -> gaps.forEach(gap -> all.putIfAbsent(gap.first(), gap)));
         return new Report(
@@ -101,6 +102,15 @@ public final class GapSearch {
                         .filter(gap -> gap.lost() != null && gap.after() == null)
                         .findFirst()
                         .orElse(null));
+    }
+
+    List<ArchivedPath> paths() {
+        return ArchivedPath.all(
+                log,
+                holdings,
+                holdings.timelines().stream()
+                        .flatMap(timeline -> holdings.segments().extent(timeline.timeline()).stream())
+                        .toList());
     }
 
     /** Returns the gaps on a path. */
@@ -132,7 +142,7 @@ public final class GapSearch {
     }
 
     /** Finds out which moments a gap costs. */
-    private WalGap judged(ArchivedPath path, LogSpan gap, WalGap.Why why) {
+    WalGap judged(ArchivedPath path, LogSpan gap, WalGap.Why why) {
         Lsn start = gap.first().start(size);
         Lsn end = gap.last().end(size);
         Instant lastCommit = awaitOptional(
@@ -141,7 +151,7 @@ public final class GapSearch {
                 .map(found -> found.facts().ends())
                 .map(LogFacts.Ends::to)
                 .orElse(null);
-        List<Header> backups = holdings.keptBackups().stream()
+        List<Header> backups = damage.sound(holdings.keptBackups()).stream()
                 .filter(path::contains)
                 .sorted(Comparator.comparing(Header::label))
                 .toList();

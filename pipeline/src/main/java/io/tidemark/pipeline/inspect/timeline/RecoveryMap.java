@@ -151,7 +151,7 @@ public record RecoveryMap(
     /** Why WAL cannot be replayed. */
     public enum Cause {
         MISSING,
-        /** A record in the segment is damaged. */
+        /** The segment is corrupt, or a record in it is damaged. */
         DAMAGED
     }
 

@@ -60,6 +60,7 @@ public final class RecoveryMapReader {
         List<Lane> lanes = new ArrayList<>();
         List<String> doubts = new ArrayList<>();
         for (Inventory system : read.getT1().systems()) {
+            system.damage().findings().forEach(finding -> doubts.add("whether more is damaged. This is: " + finding));
             WalSegmentSize size = system.segmentSize();
             List<Lane> own = KeyRotations.into(
                     size == null
@@ -108,12 +109,14 @@ public final class RecoveryMapReader {
         return lanes;
     }
 
-    /** Returns the complete backups that ended on a timeline, ascending. */
+    /** Returns the complete backups that ended on a timeline, ascending. Corrupt ones are left out. */
     static List<RecoveryMap.Backup> backups(Inventory system, TimelineId timeline) {
         List<RecoveryMap.Backup> all = new ArrayList<>();
         for (RootInfo.Backup backup : system.backups()) {
             Header header = backup.header();
-            if (header != null && header.timeline().equals(timeline)) {
+            if (header != null
+                    && header.timeline().equals(timeline)
+                    && !system.damage().affects(backup.label())) {
                 all.add(new RecoveryMap.Backup(
                         backup.label(),
                         header.backup(),

@@ -78,8 +78,8 @@ final class SystemReader {
         this.size = size;
         this.doubts = doubts;
         this.log = new ArchivedLog(repository.objects(), system.system(), size);
-        this.backups = system.keptBackups();
-        this.wal = system.segments().copy();
+        this.backups = system.damage().sound(system.keptBackups());
+        this.wal = system.damage().replayable(system.segments(), size);
         wal.leaveOut(size);
         Map<TimelineId, StoredHistory> histories = system.readHistories(
                 (timeline, why) -> (why instanceof ObjectMissing || why instanceof TidemarkException)
@@ -287,7 +287,9 @@ final class SystemReader {
             Instant from = time(runs.get(i - 1)).until();
             Instant until = time(runs.get(i)).from();
             if (first.compareTo(last) <= 0 && from != null && until != null) {
-                boolean damaged = found.stream().anyMatch(one -> one.segment().equals(first) && isDamaged(one));
+                boolean damaged =
+                        system.segments().contains(first) && system.damage().blocks(first)
+                                || found.stream().anyMatch(one -> one.segment().equals(first) && isDamaged(one));
                 gaps.add(new RecoveryMap.Gap(
                         from,
                         until.isBefore(from) ? from : until,

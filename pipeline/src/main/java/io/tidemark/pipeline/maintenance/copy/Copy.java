@@ -102,7 +102,8 @@ public final class Copy {
                 .then();
     }
 
-    private static void requireSameCluster(Repository from, Repository to) {
+    /** Fails with {@link IntegrityFailed} unless both repositories have the same cluster and root key. */
+    public static void requireSameCluster(Repository from, Repository to) {
         String ours = from.marker().cluster();
         String theirs = to.marker().cluster();
         if (!ours.equals(theirs)

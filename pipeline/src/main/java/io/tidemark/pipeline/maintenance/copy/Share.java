@@ -3,13 +3,13 @@ package io.tidemark.pipeline.maintenance.copy;
 import io.tidemark.sinks.ObjectName;
 
 /**
- * The part of a copy that one of several runs does. The name of an object decides which run copies it.
+ * The part of a copy or a verification that one of several runs does. The name of an object decides which run takes it.
  *
  * @param number from 1
  * @param of how many runs there are
  */
 public record Share(int number, int of) {
-    /** The whole copy. */
+    /** All of the work. */
     public static final Share WHOLE = new Share(1, 1);
 
     public Share {
@@ -22,7 +22,7 @@ public record Share(int number, int of) {
         return of == 1;
     }
 
-    boolean has(ObjectName name) {
+    public boolean has(ObjectName name) {
         return Math.floorMod(name.value().hashCode(), of) == number - 1;
     }
 }

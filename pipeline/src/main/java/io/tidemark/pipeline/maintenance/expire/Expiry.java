@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
@@ -76,6 +77,10 @@ public final class Expiry {
             return DatedBackup.of(header, backup.held());
         }
 
+        Optional<Damage> damage() {
+            return Optional.ofNullable(system.damage().backups().get(backup.label()));
+        }
+
         Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {
             return new Outcome(backup.label(), system.system(), fate, reasons, until);
         }
@@ -115,8 +120,7 @@ public final class Expiry {
     /** @param lines see {@link KnownTimelines#lines} */
     private ExpiryReport run(List<KnownTimeline> timelines, List<KnownTimeline> lines) {
         info.systems().forEach(this::sortBackups);
-        RetentionDecision decision =
-                policy.decide(complete.values().stream().map(Found::dated).toList(), timelines, lines, now);
+        RetentionDecision decision = decide(timelines, lines);
         Map<Inventory, Sweep> sweeps = new LinkedHashMap<>();
         for (Inventory system : info.systems()) {
             Sweep sweep = new Sweep(repository, system, deletion, over);
@@ -139,6 +143,7 @@ public final class Expiry {
                 return;
             }
             sweep.delete(labels(system, Fate.REMOVED));
+            sweep.forgetOldRecords();
             if (guarded.contains(system.system())) {
                 wal.leave(system, "backups stay that no rule keeps");
             } else {
@@ -163,6 +168,19 @@ public final class Expiry {
                 problems.named(),
                 deletion.refused().named(),
                 deletion.refused().count());
+    }
+
+    /** A damaged backup does not push a sound one out: the policy also keeps what it would keep without the damaged ones. */
+    private RetentionDecision decide(List<KnownTimeline> timelines, List<KnownTimeline> lines) {
+        List<DatedBackup> all = complete.values().stream().map(Found::dated).toList();
+        List<DatedBackup> sound = complete.values().stream()
+                .filter(found -> found.damage().isEmpty())
+                .map(Found::dated)
+                .toList();
+        RetentionDecision decision = policy.decide(all, timelines, lines, now);
+        return sound.size() == all.size() || sound.isEmpty()
+                ? decision
+                : decision.andOfSound(policy.decide(sound, timelines, lines, now));
     }
 
     private void sortBackups(Inventory system) {
@@ -205,6 +223,10 @@ public final class Expiry {
                 .sorted(Comparator.comparing(DatedBackup::stopped).reversed())
                 .toList();
         for (DatedBackup backup : newestFirst) {
+            if (found(backup.label()).damage().isPresent()) {
+                // This is no problem of this run: the damage is known, and the policy has kept other backups instead.
+                continue;
+            }
             Optional<String> fault = fault(found(backup.label()));
             if (fault.isEmpty()) {
                 return Optional.of(backup);

@@ -1,12 +1,18 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.ProofName;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.DamageRecords;
+import io.tidemark.pipeline.catalog.damage.VerifiedTimes;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -15,12 +21,14 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.sinks.AccessRefused;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Gives up the backups of one system that were interrupted long ago, and deletes what they and the removed backups have left. */
@@ -92,18 +100,44 @@ final class Sweep {
         for (BackupLabel label : removed) {
             deletion.delete(repository
                     .store()
-                    .stat(ObjectNames.manifest(system.system(), label))
-                    .flux());
+                    .list(ObjectNames.manifest(system.system(), label).value()));
             deletePacksAndIntents(label, needed);
         }
         givenUp.forEach(label -> deletePacksAndIntents(label, needed));
+    }
+
+    /** Deletes outdated lists of verified objects, and the records of damage about objects that are gone and not needed. Old records do no harm, so this may fail. */
+    void forgetOldRecords() {
+        if (deletion.mode().isDryRun()) {
+            return;
+        }
+        awaitDone(new VerifiedTimes(repository.objects(), system.system())
+                .outdated()
+                .transform(inTurn(repository.store()::delete, 1))
+                .onErrorComplete(AccessRefused.class));
+        List<ProofName.OfDamage> names = awaitList(new DamageRecords(repository.objects(), system.system()).names());
+        // A record that another process has written since the inventory was read must stay.
+        if (!names.isEmpty()
+                && new Inventory(repository, system.system()).damage().isEmpty()) {
+            awaitDone(Flux.fromIterable(names)
+                    .filterWhen(name -> repository
+                            .objects()
+                            .names(name.object().value())
+                            .hasElements()
+                            .map(there -> !there))
+                    .transform(inTurn(name -> repository.store().delete(name.objectName()), 1))
+                    .onErrorComplete(AccessRefused.class));
+        }
     }
 
     private void deletePacksAndIntents(BackupLabel label, NeededPacks needed) {
         deletion.delete(repository
                 .store()
                 .list(ObjectNames.packPrefix(system.system(), label))
-                .filter(object -> ObjectNames.parse(object.name()).orElse(null) instanceof CatalogName.Pack pack
+                .filter(object -> ObjectNames.parse(object.name())
+                                        .map(CatalogName::original)
+                                        .orElse(null)
+                                instanceof CatalogName.Pack pack
                         && !needed.has(pack.label(), pack.number())));
         deletion.delete(repository.store().list(ObjectNames.intentPrefix(system.system(), label)));
     }

@@ -86,8 +86,10 @@ public final class LockExtension {
                         wal(repository, system, kept));
     }
 
-    /** Packs that several backups share are locked once. */
+    /** Packs that several backups share are locked once. Second objects are few, so all of them are locked. */
     private static Flux<ObjectName> ofBackups(Repository repository, Inventory system, List<Backup> kept) {
+        Flux<ObjectName> seconds = names(repository, ObjectNames.backupPrefix(system.system()))
+                .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Again);
         return Flux.fromIterable(kept)
                 .transform(inTurn(
                         backup -> new BackupClosure(repository, system, backup, repository.store())
@@ -96,7 +98,8 @@ public final class LockExtension {
                                 .map(pack -> ObjectNames.pack(system.system(), pack.label(), pack.number()))
                                 .concatWithValues(ObjectNames.manifest(system.system(), backup.label())),
                         1))
-                .distinct();
+                .distinct()
+                .concatWith(seconds);
     }
 
     private static Flux<ObjectName> wal(Repository repository, Inventory system, List<Backup> kept) {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,17 +62,28 @@ public record RetentionDecision(
 
     /** Returns a decision that also keeps what another one keeps on the way to one timeline. */
     RetentionDecision and(RetentionDecision other, KnownTimeline line) {
+        return and(other, "for timeline " + line.timeline().number() + ", ", stretch -> stretch.onTheWayTo(line));
+    }
+
+    /** Returns a decision that also keeps what the policy keeps if only the sound backups count. */
+    public RetentionDecision andOfSound(RetentionDecision other) {
+        return and(other, "without the damaged backups, ", stretch -> stretch);
+    }
+
+    private RetentionDecision and(RetentionDecision other, String when, UnaryOperator<WalStretch> stretches) {
         Map<DatedBackup, Verdict> kept = new HashMap<>();
         for (Verdict verdict : other.verdicts) {
             if (verdict.kept()) {
-                List<String> reasons = verdict.reasons().stream()
-                        .map(reason -> "for timeline " + line.timeline().number() + ", " + reason)
-                        .toList();
-                kept.put(verdict.backup(), new Verdict(verdict.backup(), /* kept= */ true, reasons));
+                kept.put(
+                        verdict.backup(),
+                        new Verdict(
+                                verdict.backup(),
+                                /* kept= */ true,
+                                verdict.reasons().stream().map(when::concat).toList()));
             }
         }
         List<WalStretch> both = new ArrayList<>(wal);
-        other.wal.forEach(stretch -> both.add(stretch.onTheWayTo(line)));
+        other.wal.forEach(stretch -> both.add(stretches.apply(stretch)));
         return new RetentionDecision(
                 verdicts.stream()
                         .map(own -> own.kept() ? own : kept.getOrDefault(own.backup(), own))

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -100,7 +101,7 @@ public final class SpanSearch {
     /** Returns the period on the way to the newest moment. */
     public Span span() {
         if (backups.isEmpty()) {
-            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), null);
+            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), null, damagedObjects());
         }
         Timelines timelines = timelines();
         return span(timelines, newest(timelines));
@@ -146,14 +147,17 @@ public final class SpanSearch {
                 .path();
     }
 
-    private Span span(Timelines timelines, TimelinePath path) {
-        WalSegmentSize size = timelines.size();
-        List<Header> usable = backups.stream()
+    /** Corrupt backups and corrupt WAL count as missing. */
+    private Span span(Timelines stored, TimelinePath path) {
+        WalSegmentSize size = stored.size();
+        KnownDamage damage = system.inventory().damage();
+        Timelines timelines = stored.with(damage.replayable(system.wal(), size));
+        List<Header> usable = damage.sound(backups).stream()
                 .filter(backup -> path.contains(backup) && timelines.isWhole(backup, path))
                 .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
                 .toList();
         if (usable.isEmpty()) {
-            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), size);
+            return new Span(system.system(), 0, null, null, null, List.of(), newestWal(), size, damagedObjects());
         }
         Header last = usable.get(usable.size() - 1);
         WalReach wal = timelines.reach(path, last.redo());
@@ -167,15 +171,17 @@ public final class SpanSearch {
                 .flatMap(this::archived)
                 .filter(stopped::isBefore)
                 .orElse(stopped);
+        WalSegmentName next = path.segmentAt(wal.end(size), size);
+        // Damage at the very end of the archive has no later WAL, and is a gap all the same.
+        List<WalSegmentName> missing = wal.gaps().isEmpty() && damage.blocks(next)
+                ? List.of(next)
+                : wal.gaps().stream().map(WalReach.Gap::first).toList();
         return new Span(
-                system.system(),
-                usable.size(),
-                stopped,
-                from,
-                until,
-                wal.gaps().stream().map(WalReach.Gap::first).toList(),
-                newestWal(),
-                size);
+                system.system(), usable.size(), stopped, from, until, missing, newestWal(), size, damagedObjects());
+    }
+
+    private int damagedObjects() {
+        return system.inventory().damage().findings().size();
     }
 
     private Optional<Instant> archived(WalSegmentName segment) {

@@ -5,6 +5,8 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -20,6 +22,7 @@ import io.tidemark.pipeline.restore.log.WalAsFound;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -65,6 +68,54 @@ public record Draft(
     Draft with(RecoveryStop other) {
         return new Draft(
                 source, system, choice, tree, wal, end, until, lastArchived, lastCommit, asFound, branch, other, notes);
+    }
+
+    Draft noting(String note) {
+        return new Draft(
+                source,
+                system,
+                choice,
+                tree,
+                wal,
+                end,
+                until,
+                lastArchived,
+                lastCommit,
+                asFound,
+                branch,
+                stop,
+                Stream.concat(notes.stream(), Stream.of(note)).toList());
+    }
+
+    /** Returns the position after the last record that recovery reads, as far as that is known. */
+    Lsn replayEnd() {
+        Lsn last = until.isBefore(walEnd()) ? until : walEnd();
+        return stop.position()
+                .map(position -> position.plus(1))
+                .filter(last::isAfter)
+                .orElse(last);
+    }
+
+    /** Returns the segments on the way that the repository remembers as damaged. */
+    List<Damage> damagedWal() {
+        WalSegmentSize size = segmentSize();
+        return system.inventory().damage().findings().stream()
+                .map(KnownDamage.Finding::damage)
+                .filter(damage -> {
+                    WalSegmentName segment = damage.object().walSegment();
+                    return segment != null
+                            && segment.fits(size)
+                            && segment.end(size).isAfter(backup().redo())
+                            && segment.start(size).isBefore(replayEnd())
+                            && path().segmentAt(segment.start(size), size).equals(segment);
+                })
+                .toList();
+    }
+
+    /** Whether the repository remembers damage in something that this draft needs. */
+    public boolean meetsDamage() {
+        return system.inventory().damage().affects(backup().label())
+                || !damagedWal().isEmpty();
     }
 
     /** The timelines that recovery goes along. */

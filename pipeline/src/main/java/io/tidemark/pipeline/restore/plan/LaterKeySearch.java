@@ -44,13 +44,7 @@ final class LaterKeySearch {
 
     /** Returns the position after the last record that recovery reads. */
     Lsn end() {
-        Lsn wal = draft.walEnd();
-        Lsn until = draft.until().isBefore(wal) ? draft.until() : wal;
-        return draft.stop()
-                .position()
-                .map(stop -> stop.plus(1))
-                .filter(until::isAfter)
-                .orElse(until);
+        return draft.replayEnd();
     }
 
     /** Searches all WAL that recovery replays. */

@@ -97,13 +97,23 @@ public final class PlanCompletion {
             throw new IntegrityFailed("manifest of backup " + draft.backup().label() + " changed while it was read");
         }
         PackCheck.run(
-                draft.source().store(), draft.system().system(), survey.packs().values());
+                draft.source().objects(),
+                draft.source().store().location(),
+                draft.system().system(),
+                survey.packs().values());
+        List<Draft> asked = withSameWal(draft, all);
         try {
             Contents contents = contents(draft, survey);
+            new DamageDetour(request, draft).requireSoundWal(asked);
             boolean toEnd = request.target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
             KeptWal wal = new OldWalCheck(request, draft)
                     .run(survey, toEnd ? OldWalCheck.End.OF_WAL : OldWalCheck.End.AT_RECORD);
-            return plan(draft, contents, wal, repositories(draft, all), failures);
+            return plan(
+                    draft,
+                    contents,
+                    wal,
+                    asked.stream().map(one -> one.source().name()).distinct().toList(),
+                    failures);
         } catch (IOException e) {
             throw cannotLook(e);
         } catch (UncheckedIOException e) {
@@ -141,16 +151,14 @@ public final class PlanCompletion {
     }
 
     /**
-     * Returns the names of the repositories that have all WAL of the plan. If recovery asked another repository for a segment
+     * Returns the drafts of the repositories that have all WAL of the plan. If recovery asked another repository for a segment
      * that it does not have, archive-get would report an error, and recovery would stop.
      */
-    private static List<String> repositories(Draft best, List<Draft> all) {
+    private static List<Draft> withSameWal(Draft best, List<Draft> all) {
         return all.stream()
                 .filter(one -> one.path().equals(best.path())
                         && !one.end().isBefore(best.end())
                         && one.branch().chosen().equals(best.branch().chosen()))
-                .map(one -> one.source().name())
-                .distinct()
                 .toList();
     }
 
@@ -179,6 +187,11 @@ public final class PlanCompletion {
         ServerPlan server = new ServerPlan(request, draft, contents);
         List<String> notes = new ArrayList<>();
         failures.forEach(why -> notes.add("a repository was left out: " + why.getMessage()));
+        if (!failures.isEmpty() && request.onto() != RestoreRequest.Onto.NOTHING) {
+            notes.add("the old cluster may have archived its last WAL only into \""
+                    + draft.source().name()
+                    + "\": when the other repositories are back, fill each with tidemark copy --to NAME");
+        }
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files()));
         notes.addAll(old.notes(request, start, root));
         server.complete(restoreCommand, repositories, root, wal, notes);

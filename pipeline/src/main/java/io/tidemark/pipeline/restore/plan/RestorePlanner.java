@@ -114,6 +114,11 @@ public final class RestorePlanner {
         asFound.look(stored.system().asFound(), first, stored.segmentSize());
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
+        return new DamageDetour(request, draft(cluster, asFound))
+                .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
+    }
+
+    private Draft draft(StoredCluster cluster, WalAsFound asFound) {
         return timelineOfTransaction(cluster)
                 .map(only -> chooseAndCheck(
                         cluster, request.withTimeline(only), "the one that has the transaction", asFound))

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.PageList;
 import io.tidemark.pipeline.catalog.manifest.PageRun;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,8 @@ final class KnownFileTest {
         return new KnownFile(
                 new ChunkReference(1, 9000, 100, 200),
                 new Layout(chunks, map, PageList.of(digests(0, 200)), List.of()),
-                PAGE);
+                PAGE,
+                Set.of());
     }
 
     private static KnownFile inOrder() {

@@ -126,7 +126,7 @@ final class InfoOfEncryptedWalTest {
         return new Answer<>(
                 settings,
                 "/backup/tidemark/prod",
-                new Contents(planted.info(), Map.of(), planted.brief(), Rehearsals.NONE),
+                new Contents(planted.info(), Map.of(), Map.of(), planted.brief(), Rehearsals.NONE),
                 null);
     }
 

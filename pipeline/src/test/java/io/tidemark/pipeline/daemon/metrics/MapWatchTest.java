@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -26,7 +27,7 @@ import reactor.core.scheduler.Schedulers;
 final class MapWatchTest {
     private final MadeArchive archive = new MadeArchive();
     private final AtomicInteger opened = new AtomicInteger();
-    private Instant now = NOW;
+    private volatile Instant now = NOW;
     private final Clock clock = new Clock() {
         @Override
         public ZoneId getZone() {
@@ -47,6 +48,15 @@ final class MapWatchTest {
     @AfterEach
     void close() {
         archive.close();
+    }
+
+    /** The repository is read on a thread of its own. */
+    private static void awaitMap(MapWatch watch) {
+        assertThat(Flux.interval(Duration.ofMillis(10))
+                        .onBackpressureDrop()
+                        .any(tick -> watch.look().get(0).map() != null)
+                        .block(Duration.ofMinutes(1)))
+                .isTrue();
     }
 
     private MapWatch watch(@Nullable Path directory) {
@@ -87,7 +97,7 @@ final class MapWatchTest {
     @Test
     void bucket_isAskedLessOften() {
         MapWatch watch = watch(null);
-        assertThat(watch.look()).hasSize(1);
+        awaitMap(watch);
 
         now = now.plus(Duration.ofMinutes(14));
         assertThat(watch.look()).hasSize(1);

@@ -84,7 +84,8 @@ final class Standings {
                 NOW.minusSeconds(60),
                 List.of(),
                 WalSegmentName.parse("000000010000000000000008"),
-                WalSegmentSize.DEFAULT);
+                WalSegmentSize.DEFAULT,
+                0);
         return new Standing.Repository(
                 name,
                 requirement,

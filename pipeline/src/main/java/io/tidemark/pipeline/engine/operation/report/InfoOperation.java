@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.holdings.BackupDetail;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +41,13 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
      * The content of one repository.
      *
      * @param recoverable for each system, the moments to which it can be restored
+     * @param packs for each system, the size of the packs that its kept backups name
      * @param keys pg_tde's keys; empty if they were not asked for
      */
     public record Contents(
             RootInfo info,
             Map<SystemIdentifier, Recoverable> recoverable,
+            Map<SystemIdentifier, LiveBytes.Total> packs,
             List<AuditedSystem> keys,
             Rehearsals rehearsals) {}
 
@@ -75,11 +79,23 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
         RootInfo info = RootInfo.of(opened);
         Rehearsals rehearsals =
                 Rehearsals.ifAllowed(opened.objects(), context.clock().instant());
+        Map<SystemIdentifier, LiveBytes.Total> packs = new HashMap<>();
+        for (Inventory system : info.systems()) {
+            packs.put(
+                    system.system(),
+                    await(LiveBytes.of(
+                                    opened.objects(),
+                                    system.system(),
+                                    system.keptBackups().stream()
+                                            .map(Header::label)
+                                            .toList()))
+                            .total());
+        }
         return await(Mono.zip(
                 sequential(() -> info.systems().stream()
                         .collect(Collectors.toMap(Inventory::system, system -> Recoverable.of(opened, system)))),
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened).collectList() : Mono.just(List.<AuditedSystem>of()),
-                (moments, audited) -> new Contents(info, moments, audited, rehearsals)));
+                (moments, audited) -> new Contents(info, moments, packs, audited, rehearsals)));
     }
 
     /** Reports the backup from each repository that has it. Fails if none has. */

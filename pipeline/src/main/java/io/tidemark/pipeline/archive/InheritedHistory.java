@@ -1,0 +1,53 @@
+package io.tidemark.pipeline.archive;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.sinks.ObjectName;
+import java.nio.charset.StandardCharsets;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Finds the history file of a timeline inside the files of the timelines that come from it. After two promotions in a row, the second
+ * file may reach the archive before the first. A recovery asks for both, and could neither go on nor end without the first.
+ *
+ * @param object the history file from which it was taken
+ */
+record InheritedHistory(ObjectName object, String text) {
+    /** Emits the file; nothing if no later timeline has it, or if two of them disagree about it. */
+    static Mono<InheritedHistory> of(SealedObjects objects, SystemIdentifier system, TimelineId timeline) {
+        return objects.names(ObjectNames.walPrefix(system))
+                .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
+                .ofType(CatalogName.History.class)
+                .filter(later -> later.timeline().compareTo(timeline) > 0)
+                .transform(inTurn(
+                        later -> objects.smallFile(later.objectName(), TimelineHistory.MAX_BYTES, facts -> {})
+                                .flatMap(content -> Mono.justOrEmpty(StoredHistory.parse(later.timeline(), content)
+                                        .textOf(
+                                                timeline,
+                                                StandardCharsets.ISO_8859_1
+                                                        .decode(content)
+                                                        .toString())))
+                                .map(text -> new InheritedHistory(later.objectName(), text))
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1))
+                .distinct(InheritedHistory::text)
+                .collectList()
+                .flatMap(found -> found.size() == 1 ? Mono.just(found.get(0)) : Mono.empty());
+    }
+
+    /** Returns the bytes of the file, given. */
+    Flux<ByteBuf> content() {
+        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.ISO_8859_1))));
+    }
+}

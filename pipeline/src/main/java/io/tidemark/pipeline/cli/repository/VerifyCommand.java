@@ -1,0 +1,101 @@
+package io.tidemark.pipeline.cli.repository;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.ProgressLine;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
+import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.maintenance.copy.Share;
+import java.io.PrintStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command {@code verify}: reads back everything that restores need. */
+@Command(
+        name = "verify",
+        description =
+                "Reads back everything that the kept backups and the WAL after them need, and checks every byte, every page and every WAL record."
+                        + " It says which backups and times are lost, and ends with 4 if anything is damaged. The repository remembers the damage, so that"
+                        + " check, info, restore, backup and expire know of it.",
+        footer = {
+            "tidemark verify",
+            "tidemark verify --max-time 30m    what was verified longest ago comes first",
+            "tidemark verify --shard 1/4       one of four machines",
+            "tidemark verify --repair          takes damaged objects from another repository"
+        })
+public final class VerifyCommand implements Verb {
+    @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
+    List<String> chosen = List.of();
+
+    @Option(
+            names = "--backup",
+            paramLabel = "LABEL",
+            description = "Only this backup, with the WAL that makes it consistent.")
+    @Nullable
+    String backup;
+
+    @Option(
+            names = "--max-time",
+            paramLabel = "TIME",
+            description =
+                    "Begin no further object after this time, such as 30m or 2h. The next run goes on with the rest.")
+    @Nullable
+    String maxTime;
+
+    @Option(names = "--shard", paramLabel = "I/N", description = "Only this one of N shares of the packs and the WAL.")
+    @Nullable
+    String shard;
+
+    @Option(
+            names = "--repair",
+            description = "Take damaged objects from the other repositories. Nothing is overwritten.")
+    boolean repair;
+
+    @Option(names = "--json", description = "One JSON object a repository and line.")
+    boolean json;
+
+    @Override
+    public String whatIsLeft() {
+        return ": the damage that was found so far is recorded";
+    }
+
+    @Override
+    public ExitCode run(CommandContext context) {
+        if (backup != null && !BackupLabel.isValid(backup)) {
+            throw new UsageError("no backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
+        }
+        VerifyOperation.Wish wish = new VerifyOperation.Wish(
+                backup == null ? null : new BackupLabel(backup),
+                null,
+                maxTime == null ? null : RepairCommand.time("--max-time", maxTime),
+                shard == null ? Share.WHOLE : CopyCommand.share(shard),
+                repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO);
+        VerifyOperation operation = new VerifyOperation(context, context.cluster());
+        List<RepositorySettings> repositories = context.configuration().repositories(chosen);
+        ProgressLine progress = new ProgressLine("verify", context.console(), context.clock(), context.cpu());
+        List<Verified> all = progress.shownDuring(() -> operation.run(repositories, wish, progress));
+        RuntimeException fault = VerifyOperation.fault(all);
+        boolean isRoutine = fault == null
+                && all.stream()
+                        .flatMap(one -> one.systems().stream())
+                        .allMatch(system -> system.repaired().isEmpty());
+        PrintStream out = json
+                ? context.console().out()
+                : context.console().report(isRoutine ? Weight.GOOD : Weight.NEEDS_A_PERSON);
+        all.forEach(
+                one -> (json ? List.of(Json.of(VerifyText.json(one))) : VerifyText.lines(one)).forEach(out::println));
+        if (fault != null) {
+            throw fault;
+        }
+        return ExitCode.DONE;
+    }
+}

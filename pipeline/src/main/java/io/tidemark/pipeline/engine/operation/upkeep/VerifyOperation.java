@@ -1,0 +1,179 @@
+package io.tidemark.pipeline.engine.operation.upkeep;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+
+import io.tidemark.crypto.CryptoException;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.TemporaryDirectory;
+import io.tidemark.pipeline.maintenance.copy.Copy;
+import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.maintenance.verify.Verify;
+import io.tidemark.pipeline.maintenance.verify.VerifyReport;
+import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
+import io.tidemark.sinks.StoreException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Reads back the repositories of a cluster, and repairs them from each other. */
+public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
+    /** Each object that is being read takes a few MiB. */
+    private static final int MOST_AT_ONCE = 16;
+
+    /** Whether damaged objects are taken from the other repositories. */
+    public enum Repairing {
+        NO,
+        YES
+    }
+
+    /**
+     * @param backup null for all
+     * @param since see {@link VerifyRequest}
+     * @param maxTime for all repositories together; null for no limit
+     */
+    public record Wish(
+            @Nullable BackupLabel backup,
+            @Nullable Instant since,
+            @Nullable Duration maxTime,
+            Share share,
+            Repairing repairing) {
+        /** Returns the wish for everything that no run has verified since a time. */
+        public static Wish allSince(Instant time) {
+            return new Wish(null, time, null, Share.WHOLE, Repairing.NO);
+        }
+    }
+
+    /**
+     * The result for one repository.
+     *
+     * @param failure why the repository could not be read to its end; null if it was
+     */
+    public record Verified(
+            String repository,
+            List<VerifyReport> systems,
+            @Nullable RuntimeException failure) {}
+
+    /** Goes on with the next repository if one fails. */
+    public List<Verified> run(List<RepositorySettings> repositories, Wish wish, Progress progress) {
+        List<Verified> all = new ArrayList<>();
+        Instant end = wish.maxTime() == null ? null : context.clock().instant().plus(wish.maxTime());
+        for (RepositorySettings settings : repositories) {
+            Instant now = context.clock().instant();
+            // Each repository gets an equal part of the time that is left.
+            Instant until = end == null
+                    ? null
+                    : now.plus(Duration.between(now, end).dividedBy(repositories.size() - all.size()));
+            all.add(run(settings, wish, until, progress));
+        }
+        if (wish.backup() != null
+                && all.stream()
+                        .allMatch(one -> one.failure() == null && one.systems().isEmpty())) {
+            throw new UsageError("no repository has a backup " + wish.backup(), "`tidemark info` lists them");
+        }
+        return all;
+    }
+
+    private Verified run(RepositorySettings settings, Wish wish, @Nullable Instant until, Progress progress) {
+        String spill = System.getenv("TMPDIR");
+        VerifyRequest request = new VerifyRequest(
+                wish.backup(),
+                wish.since(),
+                until,
+                wish.share(),
+                Math.min(MOST_AT_ONCE, context.configuration().limits().workers() + 1),
+                spill == null ? TemporaryDirectory.writable() : Path.of(spill));
+        List<VerifyReport> reports = new ArrayList<>();
+        List<Repository> sources = new ArrayList<>();
+        // A wrong setting is thrown here, and ends the command at once.
+        Mono<Repository> opening = context.open(cluster, settings);
+        try (Repository repository = await(opening)) {
+            if (wish.repairing() == Repairing.YES) {
+                openOthers(repository, sources);
+            }
+            for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
+                new Verify(
+                                repository.withoutWitness(),
+                                system,
+                                request,
+                                new Verify.Tools(context.clock(), context.cpu(), progress))
+                        .run(sources)
+                        .ifPresent(reports::add);
+            }
+            return new Verified(settings.name(), reports, null);
+        } catch (StoreException | TidemarkException | CryptoException failure) {
+            return new Verified(settings.name(), reports, failure);
+        } finally {
+            sources.forEach(Repository::close);
+        }
+    }
+
+    /** Fails if none opens. An object of another cluster would not open under our keys, but it would be sealed anew with them. */
+    private void openOthers(Repository target, List<Repository> sources) {
+        RuntimeException failure = new UsageError(
+                "--repair needs a second repository, and only \"" + target.name() + "\" is configured",
+                "take a new backup instead (tidemark backup): it stores again what was in the damaged packs");
+        for (RepositorySettings settings : context.configuration().repositories(List.of())) {
+            if (!settings.name().equals(target.name())) {
+                try {
+                    sources.add(await(context.open(cluster, settings)));
+                    Copy.requireSameCluster(sources.get(sources.size() - 1), target);
+                } catch (StoreException | StoreFailed | KeysFailed | DeadlinePassed away) {
+                    failure = away;
+                }
+            }
+        }
+        if (sources.isEmpty()) {
+            throw failure;
+        }
+    }
+
+    /** Returns the worst thing that was found, for the exit code; null if all is sound. */
+    public static @Nullable RuntimeException fault(List<Verified> all) {
+        List<String> damaged = all.stream()
+                .filter(one -> one.systems().stream()
+                        .anyMatch(system -> !system.damage().isEmpty()))
+                .map(one -> "\"" + one.repository() + "\"")
+                .toList();
+        if (!damaged.isEmpty()) {
+            KnownDamage.Finding first = all.stream()
+                    .flatMap(one -> one.systems().stream())
+                    .flatMap(system -> system.damage().findings().stream())
+                    .findFirst()
+                    .orElseThrow();
+            return new IntegrityFailed(
+                    (damaged.size() == 1
+                                    ? "repository " + damaged.get(0) + " is"
+                                    : "repositories " + String.join(", ", damaged) + " are")
+                            + " damaged: " + first,
+                    "take a new backup now (tidemark backup): it stores again what was in the damaged packs. With a second repository, tidemark verify --repair mends the old backups too");
+        }
+        return Stream.concat(
+                        all.stream().map(Verified::failure).filter(Objects::nonNull),
+                        all.stream()
+                                .flatMap(one -> one.systems().stream())
+                                .flatMap(system -> system.unchecked().stream()))
+                .findFirst()
+                .orElse(null);
+    }
+}

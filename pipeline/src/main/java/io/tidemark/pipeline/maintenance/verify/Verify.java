@@ -1,0 +1,225 @@
+package io.tidemark.pipeline.maintenance.verify;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.DamageRecords;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.damage.VerifiedTimes;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.inspect.gaps.LostPeriod;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ObjectName;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Reads back what restores need of one system in one repository, records the damage, and repairs it if it has other repositories.
+ * A run may be killed at any moment, and several may run at once. One use.
+ */
+public final class Verify {
+    /** A repaired manifest may name a damaged pack, whose layouts lead to the next one. */
+    private static final int MOST_PASSES = 5;
+
+    /** How much work a run loses if it is killed. */
+    private static final Duration SAVE_EVERY = Duration.ofMinutes(5);
+
+    private final Repository repository;
+    private final SealedObjects objects;
+    private final SystemIdentifier system;
+    private final VerifyRequest request;
+    private final Tools tools;
+    private final Verdicts verdicts;
+    private final VerifiedTimes times;
+
+    /** The units that were sound in this run, and that a pass after a repair need not read again. */
+    private final Set<ObjectName> proven = new HashSet<>();
+
+    private final List<String> unsaved = new ArrayList<>();
+    private Instant saved;
+    private long read;
+    private long bytes;
+    private long left;
+
+    /** What a run needs of the process. */
+    public record Tools(Clock clock, Scheduler cpu, Progress progress) {}
+
+    /** @param repository must not have a witness: this class records the damage itself */
+    public Verify(Repository repository, SystemIdentifier system, VerifyRequest request, Tools tools) {
+        this.repository = repository;
+        this.objects = repository.objects();
+        this.system = system;
+        this.request = request;
+        this.tools = tools;
+        this.verdicts = new Verdicts(new DamageRecords(objects, system), tools.clock());
+        this.times = new VerifiedTimes(objects, system);
+        this.saved = tools.clock().instant();
+    }
+
+    /**
+     * Returns what was found; empty if the system does not have the backup that was asked for. Fails if the store does.
+     *
+     * @param sources repositories to repair from; empty for no repair
+     */
+    public Optional<VerifyReport> run(List<Repository> sources) {
+        Inventory inventory = new Inventory(repository, system);
+        BackupLabel asked = request.backup();
+        if (asked != null
+                && !inventory.manifests().containsKey(asked)
+                && new MissingObjects(repository, inventory, saved)
+                        .manifests().stream().noneMatch(this::isWanted)) {
+            return Optional.empty();
+        }
+        Healing healing = new Healing(repository, sources);
+        for (int pass = 1; ; pass++) {
+            List<BackupLabel> backups = pass(inventory);
+            // Something may have expired meanwhile, and then its absence is no damage.
+            inventory = verdicts.damage().isEmpty() ? inventory : new Inventory(repository, system);
+            KnownDamage damage = concerning(inventory);
+            List<Damage> ours = damage.findings().stream()
+                    .map(KnownDamage.Finding::damage)
+                    .filter(one -> request.share().has(ArchivedWal.sharedAs(one.object())))
+                    .toList();
+            if (sources.isEmpty() || pass == MOST_PASSES || !healing.heal(inventory, ours)) {
+                return Optional.of(new VerifyReport(
+                        system,
+                        backups,
+                        read,
+                        bytes,
+                        left,
+                        damage,
+                        LostPeriod.of(repository, inventory, damage),
+                        healing.repaired(),
+                        healing.failures(),
+                        verdicts.unchecked(),
+                        verdicts.notRecorded()));
+            }
+            verdicts.forgetRepaired();
+            inventory = new Inventory(repository, system);
+        }
+    }
+
+    private boolean isWanted(Damage lostManifest) {
+        return request.backup() == null
+                || lostManifest.object().equals(new CatalogName.Manifest(system, request.backup()));
+    }
+
+    /** Returns the known damage; for one backup, only what makes that backup unusable. */
+    private KnownDamage concerning(Inventory inventory) {
+        KnownDamage all = inventory.damage(verdicts.damage());
+        BackupLabel asked = request.backup();
+        if (asked == null) {
+            return all;
+        }
+        List<KnownDamage.Finding> own = new ArrayList<>(all.findings().stream()
+                .filter(finding -> finding.backups().contains(asked))
+                .toList());
+        Damage ofExpired = all.backups().get(asked);
+        if (own.isEmpty() && ofExpired != null) {
+            own.add(new KnownDamage.Finding(ofExpired, List.of(asked)));
+        }
+        return new KnownDamage(own, all.backups(), own.isEmpty() ? List.of() : all.blocked());
+    }
+
+    /** Returns the backups that it has looked at. */
+    private List<BackupLabel> pass(Inventory inventory) {
+        verdicts.beginAgain();
+        Map<String, Instant> before = times.read();
+        Instant since = request.since();
+        try (VerifyScope scope = new VerifyScope(repository, inventory, request, tools.clock(), tools.cpu())) {
+            scope.begin(before.keySet(), verdicts);
+            List<Unit> all = scope.units();
+            Set<String> keys = all.stream().map(unit -> unit.key().value()).collect(Collectors.toSet());
+            Predicate<String> needed =
+                    name -> request.backup() != null || keys.contains(name) || scope.isMissingWal(name);
+            List<Unit> units = all.stream()
+                    .filter(unit -> request.share().has(unit.shared()) && !proven.contains(unit.key()))
+                    .filter(unit -> since == null
+                            || before.getOrDefault(unit.key().value(), Instant.MIN)
+                                    .isBefore(since))
+                    .sorted(Comparator.comparing(
+                            unit -> before.getOrDefault(unit.key().value(), Instant.MIN)))
+                    .toList();
+            verify(units, scope.isComplete(), needed);
+            scope.end(verdicts);
+            return scope.backups();
+        }
+    }
+
+    /** @param isComplete whether all that the backups need of the packs is known */
+    private void verify(List<Unit> units, boolean isComplete, Predicate<String> needed) {
+        tools.progress().expect(bytes + units.stream().mapToLong(Unit::bytes).sum());
+        left = units.stream().mapToLong(Unit::objects).sum();
+        Instant until = request.until();
+        try {
+            // Each run reads at least one unit, so that many short runs come round.
+            awaitEach(
+                    Flux.fromIterable(units)
+                            .index()
+                            .takeWhile(numbered -> until == null
+                                    || numbered.getT1() == 0
+                                    || tools.clock().instant().isBefore(until))
+                            .flatMap(
+                                    numbered -> sequential(() -> Map.entry(
+                                            numbered.getT2(),
+                                            Unit.Result.guarded(numbered.getT2().work()))),
+                                    request.parallel(),
+                                    1),
+                    done -> {
+                        count(done.getKey(), done.getValue(), isComplete);
+                        if (saved.plus(SAVE_EVERY).isBefore(tools.clock().instant())) {
+                            save(needed);
+                        }
+                    });
+        } finally {
+            save(needed);
+        }
+    }
+
+    private void count(Unit unit, Unit.Result result, boolean isComplete) {
+        verdicts.add(result);
+        if (isComplete && result.damage().isEmpty() && result.unchecked().isEmpty()) {
+            proven.add(unit.key());
+        }
+        unsaved.add(unit.key().value());
+        read += unit.objects();
+        left -= unit.objects();
+        bytes += unit.bytes();
+        tools.progress().advance(unit.bytes());
+    }
+
+    private void save(Predicate<String> needed) {
+        saved = tools.clock().instant();
+        if (!unsaved.isEmpty()) {
+            verdicts.record(() -> {
+                times.add(unsaved, saved, needed);
+                // An identity that may not delete leaves the old lists to expire.
+                awaitDone(times.outdated()
+                        .transform(inTurn(repository.store()::delete, 1))
+                        .onErrorComplete(AccessRefused.class));
+            });
+            unsaved.clear();
+        }
+    }
+}

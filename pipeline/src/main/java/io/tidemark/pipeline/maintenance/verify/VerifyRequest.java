@@ -1,0 +1,24 @@
+package io.tidemark.pipeline.maintenance.verify;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.maintenance.copy.Share;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a run of {@code verify} shall do.
+ *
+ * @param backup only what this backup needs to become consistent; null for all kept backups and all WAL after them
+ * @param since objects that were verified since this time are not read again; null to read all
+ * @param until no more objects are begun after this time; null for no limit
+ * @param parallel how many objects are read at the same time
+ * @param spill directory for notes that do not fit into memory
+ */
+public record VerifyRequest(
+        @Nullable BackupLabel backup,
+        @Nullable Instant since,
+        @Nullable Instant until,
+        Share share,
+        int parallel,
+        Path spill) {}
