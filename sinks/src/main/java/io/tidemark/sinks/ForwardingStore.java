@@ -84,6 +84,11 @@ public abstract class ForwardingStore implements ObjectStore {
     }
 
     @Override
+    public Mono<DefaultLock> defaultLock(ObjectName sample) {
+        return store.defaultLock(sample);
+    }
+
+    @Override
     public StoreCapabilities capabilities() {
         return store.capabilities();
     }

@@ -148,6 +148,16 @@ public interface ObjectStore {
         return Flux.empty();
     }
 
+    /**
+     * Returns the rule by which the storage service locks objects that are stored without a lock of their own.
+     *
+     * @param sample an object that was stored in that way. If the service does not show its rule, the lock of this object stands in for it.
+     * @return empty if there is no such rule. Fails as {@link #lifecycle}
+     */
+    default Mono<DefaultLock> defaultLock(ObjectName sample) {
+        return Mono.empty();
+    }
+
     /** Returns what this store can do, without I/O. */
     StoreCapabilities capabilities();
 

@@ -255,6 +255,11 @@ public final class Cluster implements AutoCloseable {
 
     /** Moves a repository into a new bucket. The credentials are in files beside the configuration. */
     public Cluster inBucket(String repository, S3Server server) {
+        return inBucket(repository, server, server.newBucket());
+    }
+
+    /** Does the same with a bucket that exists. */
+    public Cluster inBucket(String repository, S3Server server, String bucket) {
         environment
                 .scratch()
                 .givenFile(name + "/" + repository + ".id", ascii(server.owner().accessKey()));
@@ -268,7 +273,7 @@ public final class Cluster implements AutoCloseable {
                 repository,
                 "s3: { bucket: %s, prefix: it/, endpoint: \"%s\", access-key: \"file:%s.id\", secret-key: \"file:%s.secret\"%s }"
                         .formatted(
-                                server.newBucket(),
+                                bucket,
                                 server.endpoint(),
                                 directory.resolve(repository),
                                 directory.resolve(repository),

@@ -106,7 +106,7 @@ public final class Minio implements S3Server, AutoCloseable {
     }
 
     /** Makes a bucket with Object Lock. */
-    String newLockingBucket() {
+    public String newLockingBucket() {
         return newBucket(Map.of("x-amz-bucket-object-lock-enabled", "true"));
     }
 

@@ -32,6 +32,7 @@ import io.tidemark.sinks.decorator.StoreOperation;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -171,6 +172,20 @@ public final class CommandContext {
     /** See {@link Stores#store}. */
     public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
         return stores.store(cluster, repository);
+    }
+
+    /**
+     * Makes every store of this context show its bucket as it was at a time, and refuse every change with {@code AccessRefused}. Call it before
+     * the first store is used.
+     */
+    public void readAsOf(Instant time) {
+        configured.readAsOf(time);
+        stores = configured;
+    }
+
+    /** Returns the time of {@link #readAsOf}; empty if the stores show the present. */
+    public Optional<Instant> asOf() {
+        return Optional.ofNullable(configured.asOf());
     }
 
     /** See {@link Stores#newRoot}. */

@@ -7,6 +7,8 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
 import io.tidemark.sinks.StoreCapabilities;
@@ -16,6 +18,7 @@ import io.tidemark.sinks.local.LocalDirectoryStore;
 import io.tidemark.sinks.s3.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,7 @@ final class ConfiguredStores implements Stores {
     private final Occasion occasion;
     private @Nullable StoreFlow flow;
     private @Nullable Buckets buckets;
+    private volatile @Nullable Instant asOf;
 
     ConfiguredStores(
             Engine engine, Supplier<Configuration> configuration, Supplier<EventLog> events, Occasion occasion) {
@@ -43,6 +47,10 @@ final class ConfiguredStores implements Stores {
 
     @Override
     public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
+        Instant time = asOf;
+        if (time != null) {
+            return flowing(cluster, repository, earlier(cluster, repository, time));
+        }
         if (repository.place() instanceof RepositoryPlace.Directory place) {
             return flowing(
                     cluster,
@@ -58,6 +66,9 @@ final class ConfiguredStores implements Stores {
 
     @Override
     public Mono<ObjectStore> newRoot(ClusterSettings cluster, RepositorySettings repository) {
+        if (asOf != null) {
+            return Mono.error(() -> new AccessRefused("init: an earlier state of a bucket can only be read", null));
+        }
         if (repository.place() instanceof RepositoryPlace.Directory place) {
             return LocalDirectoryStore.create(
                             place.directory().resolve(cluster.name()),
@@ -71,6 +82,29 @@ final class ConfiguredStores implements Stores {
         return why == null
                 ? buckets().tried(bucket, cluster.name()).map(store -> flowing(cluster, repository, store))
                 : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
+    }
+
+    /** See {@link CommandContext#readAsOf}. */
+    synchronized void readAsOf(Instant time) {
+        if (flow != null) {
+            throw new IllegalStateException("a store is in use already");
+        }
+        asOf = time;
+    }
+
+    @Nullable
+    Instant asOf() {
+        return asOf;
+    }
+
+    private ObjectStore earlier(ClusterSettings cluster, RepositorySettings repository, Instant time) {
+        if (!(repository.place() instanceof RepositoryPlace.Bucket bucket)) {
+            throw new UsageError(
+                    "--repository-as-of: repository \"" + repository.name()
+                            + "\" is a directory, which keeps no versions",
+                    "name a bucket with --repository");
+        }
+        return new EarlierRepository(buckets().store(bucket, cluster.name()).asOf(time));
     }
 
     Buckets buckets() {

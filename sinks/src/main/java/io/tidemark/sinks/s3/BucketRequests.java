@@ -3,9 +3,12 @@ package io.tidemark.sinks.s3;
 import static io.tidemark.sinks.s3.S3Requests.QUICK;
 import static io.tidemark.sinks.s3.S3Requests.within;
 
+import io.tidemark.sinks.DefaultLock;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.s3.S3Failure.Request;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -15,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.IntelligentTieringConfiguration;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ListBucketIntelligentTieringConfigurationsResponse;
 import software.amazon.awssdk.services.s3.model.ListMultipartUploadsResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListPartsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
@@ -138,5 +142,57 @@ final class BucketRequests {
                 new Request("s3:GetIntelligentTieringConfiguration", "s3://" + bucket),
                 () -> client.listBucketIntelligentTieringConfigurations(request ->
                         request.bucket(bucket).continuationToken(token).overrideConfiguration(within(QUICK))));
+    }
+
+    /** Returns the default rule of Object Lock; empty if the bucket has none. */
+    Mono<DefaultLock> defaultLock() {
+        return requests.call(
+                        new Request("s3:GetBucketObjectLockConfiguration", "s3://" + bucket),
+                        () -> client.getObjectLockConfiguration(
+                                request -> request.bucket(bucket).overrideConfiguration(within(QUICK))))
+                .mapNotNull(answer -> answer.objectLockConfiguration())
+                .mapNotNull(lock -> lock.rule())
+                .mapNotNull(rule -> rule.defaultRetention())
+                .map(rule -> new DefaultLock(
+                        String.valueOf(rule.modeAsString()).toLowerCase(Locale.ROOT),
+                        Objects.requireNonNullElse(rule.days(), 0)
+                                + 365L * Objects.requireNonNullElse(rule.years(), 0)))
+                .onErrorComplete(error -> error.getCause() instanceof S3Exception answer
+                        && S3Failure.code(answer).equals("ObjectLockConfigurationNotFoundError"));
+    }
+
+    /**
+     * Returns a page of the versions and delete markers of the keys with a prefix.
+     *
+     * @param keyMarker the key after which the page begins; null for the first
+     */
+    Mono<ListObjectVersionsResponse> versions(
+            String prefix, @Nullable String keyMarker, @Nullable String versionMarker) {
+        return requests.call(
+                new Request("s3:ListBucketVersions", requests.where(prefix)),
+                () -> client.listObjectVersions(request -> request.bucket(bucket)
+                        .prefix(prefix)
+                        .keyMarker(keyMarker)
+                        .versionIdMarker(versionMarker)
+                        .requestPayer(requests.payer())
+                        .overrideConfiguration(within(QUICK))));
+    }
+
+    /**
+     * Reads one version of an object. "Access denied" never means here that it is missing, because a listing has shown it.
+     *
+     * @param range in the form of the HTTP header; null for the whole object
+     */
+    Mono<ReadObject> get(String key, String version, @Nullable String range) {
+        return requests.call(
+                new Request("s3:GetObjectVersion", requests.where(key)),
+                () -> client.getObject(
+                        request -> request.bucket(bucket)
+                                .key(key)
+                                .versionId(version)
+                                .range(range)
+                                .requestPayer(requests.payer())
+                                .overrideConfiguration(within(QUICK)),
+                        ReadObject.transformer()));
     }
 }

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * Translates errors of S3 and of the connection to it into {@link StoreException}s. An unknown error becomes {@link
- * StoreUnavailable}. Only {@code NoSuchKey} means that an object is missing.
+ * StoreUnavailable}. Only {@code NoSuchKey} and {@code NoSuchVersion} mean that an object is missing.
  *
  * <p>Source: Amazon S3 API Reference, "Error responses".
  */
@@ -132,7 +132,7 @@ final class S3Failure {
         String code = code(answer);
         String said = said(asked, answer, code);
         return switch (code) {
-            case "NoSuchKey" -> new ObjectMissing(said, answer);
+            case "NoSuchKey", "NoSuchVersion" -> new ObjectMissing(said, answer);
             case "NoSuchBucket", "InvalidBucketName" ->
                 new StoreUnsuitable(
                         said + "\nHINT: is bucket " + settings.bucket() + " spelled rightly, and in this region ("

@@ -2,9 +2,11 @@ package io.tidemark.sinks.s3;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.DefaultLock;
 import io.tidemark.sinks.InvalidName;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
@@ -20,7 +22,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -105,8 +109,12 @@ public final class S3Store implements ObjectStore {
 
     @Override
     public Flux<ByteBuf> get(ObjectName name) {
-        return requests.get(name, null)
-                .flatMapMany(answer -> bytes(name, answer, answer.head().contentLength()));
+        return whole(name, requests.get(name, null));
+    }
+
+    /** Returns the bytes of the answer to a request for a whole object. */
+    Flux<ByteBuf> whole(ObjectName name, Mono<ReadObject> request) {
+        return request.flatMapMany(answer -> bytes(name, answer, answer.head().contentLength()));
     }
 
     @Override
@@ -118,7 +126,16 @@ public final class S3Store implements ObjectStore {
                             ? Flux.error(beyond(name, range, "the object has " + object.sizeBytes()))
                             : Flux.empty());
         }
-        return requests.get(name, "bytes=" + range.offset() + "-" + (range.end() - 1))
+        return part(name, range, header -> requests.get(name, header));
+    }
+
+    /**
+     * Returns the bytes of a range that is not empty.
+     *
+     * @param request sends the request with this value of the header Range
+     */
+    Flux<ByteBuf> part(ObjectName name, ByteRange range, Function<String, Mono<ReadObject>> request) {
+        return request.apply("bytes=" + range.offset() + "-" + (range.end() - 1))
                 .onErrorMap(
                         error -> error.getCause() instanceof S3Exception answer
                                 && answer.statusCode() == RANGE_NOT_SATISFIABLE,
@@ -175,7 +192,7 @@ public final class S3Store implements ObjectStore {
         return new ObjectMissing("GetObject " + requests.where(requests.key(name)) + ": no such object", null);
     }
 
-    private DamagedObject beyond(ObjectName name, ByteRange range, String answered) {
+    DamagedObject beyond(ObjectName name, ByteRange range, String answered) {
         return new DamagedObject(
                 "GetObject " + requests.where(requests.key(name)) + ": " + range + " were requested, but " + answered,
                 null);
@@ -314,6 +331,27 @@ public final class S3Store implements ObjectStore {
                                 tiers || Lifecycle.tiers(rules)
                                         ? bucket.tiering().concatMapIterable(ours::of)
                                         : Flux.empty()));
+    }
+
+    @Override
+    public Mono<DefaultLock> defaultLock(ObjectName sample) {
+        return bucket.defaultLock()
+                .onErrorResume(
+                        AccessRefused.class,
+                        refused -> requests.head(sample)
+                                .filter(object -> object.objectLockRetainUntilDate() != null)
+                                .map(object -> new DefaultLock(
+                                        String.valueOf(object.objectLockModeAsString())
+                                                .toLowerCase(Locale.ROOT),
+                                        Duration.between(object.lastModified(), object.objectLockRetainUntilDate())
+                                                .plusHours(12)
+                                                .toDays()))
+                                .switchIfEmpty(Mono.error(refused)));
+    }
+
+    /** Returns a view of this store as it was at a time, which refuses every change. The bucket must keep versions. */
+    public ObjectStore asOf(Instant time) {
+        return new EarlierStore(this, requests, bucket, time);
     }
 
     @Override

@@ -61,6 +61,13 @@ record RequestedAction(String action, String resource, Map<String, String> conte
         if (method.equals("GET") && query.containsKey("uploads")) {
             return new RequestedAction("s3:ListBucketMultipartUploads", resource, Map.of());
         }
+        if (method.equals("GET") && query.containsKey("object-lock")) {
+            return new RequestedAction("s3:GetBucketObjectLockConfiguration", resource, Map.of());
+        }
+        if (method.equals("GET") && query.containsKey("versions")) {
+            return new RequestedAction(
+                    "s3:ListBucketVersions", resource, Map.of(PREFIX, query.getOrDefault("prefix", "")));
+        }
         if (method.equals("GET") && (query.containsKey("list-type") || query.containsKey("prefix"))) {
             return new RequestedAction(
                     "s3:ListBucket",

@@ -16,6 +16,8 @@ import io.tidemark.pipeline.engine.operation.WalOperations;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,6 +57,18 @@ public final class ArchiveGetCommand implements Verb {
     @Nullable
     String branch;
 
+    @Option(
+            names = "--repository-as-of",
+            paramLabel = "TIME",
+            description = "Read buckets as they were at this time, such as 2026-11-22T15:00:00Z. Written by restore.")
+    @Nullable
+    String asOf;
+
+    /** Returns whether the command reads an earlier state of the repositories, which a daemon does not see. */
+    public boolean readsEarlierState() {
+        return asOf != null;
+    }
+
     /** Returns the name of the file to fetch. */
     public Path file() {
         return Path.of(file);
@@ -62,13 +76,25 @@ public final class ArchiveGetCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(NextTimeDaemon.after(
-                Mono.defer(() -> answered(
-                        context,
-                        context.cluster(),
-                        Path.of(""),
-                        (origin, repositories, fetcher, request) -> fetcher.fetch(request))),
-                context));
+        Mono<ExitCode> answer = Mono.defer(() -> answered(
+                context,
+                context.cluster(),
+                Path.of(""),
+                (origin, repositories, fetcher, request) -> fetcher.fetch(request)));
+        if (asOf == null) {
+            return await(NextTimeDaemon.after(answer, context));
+        }
+        context.readAsOf(fixedTime(asOf));
+        return await(answer);
+    }
+
+    /** A time such as "10 minutes ago" would be another one for each segment. */
+    private static Instant fixedTime(String text) {
+        try {
+            return Instant.parse(text);
+        } catch (DateTimeParseException e) {
+            throw new UsageError("--repository-as-of '" + text + "', expected a time such as 2026-11-22T15:00:00Z", e);
+        }
     }
 
     /** Fetches a file. The daemon may have it in memory already. */

@@ -24,6 +24,7 @@ public final class HandParser {
     private @Nullable String cluster;
     private @Nullable String through;
     private @Nullable String branch;
+    private @Nullable String asOf;
     private Verbosity verbosity = Verbosity.NORMAL;
 
     private HandParser(String command) {
@@ -36,6 +37,10 @@ public final class HandParser {
         if (!parser.repositories.isEmpty() || parser.through != null || parser.branch != null) {
             throw new UsageError(
                     "archive-push has no --repository, --through and --branch: it writes to every repository");
+        }
+        if (parser.asOf != null) {
+            throw new UsageError(
+                    "archive-push has no --repository-as-of: an earlier state of a bucket can only be read");
         }
         parser.requireWords(2, "tidemark archive-push %p");
         ArchivePushCommand command = new ArchivePushCommand();
@@ -53,6 +58,7 @@ public final class HandParser {
         command.repositories = List.copyOf(parser.repositories);
         command.through = parser.through;
         command.branch = parser.branch;
+        command.asOf = parser.asOf;
         return new Invocation(command, parser.options());
     }
 
@@ -107,6 +113,7 @@ public final class HandParser {
             case "--set" -> set.add(value);
             case "--cluster" -> cluster = value;
             case "--repository" -> repositories.add(value);
+            case "--repository-as-of" -> asOf = value;
             case "--through" -> through = value;
             case "--branch" -> branch = value;
             default -> throw new IllegalStateException("takesValue and option disagree about " + name);

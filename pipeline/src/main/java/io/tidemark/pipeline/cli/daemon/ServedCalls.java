@@ -116,6 +116,9 @@ final class ServedCalls implements CallHandler {
             return declined("the daemon works with another configuration");
         }
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
+        if (command.readsEarlierState()) {
+            return declined("the daemon reads the repositories as they are now");
+        }
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
         return command.answered(now.context(), cluster, call.workingDirectory(), now.recoveries()::fetch)
                 .onErrorResume(

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
+import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,13 +37,16 @@ public final class InfoCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
+    @Mixin
+    AsOfOption asOf = new AsOfOption();
+
     @Option(names = "--json", description = "One JSON object a repository and line.")
     boolean json;
 
     @Override
     public ExitCode run(CommandContext context) {
         InfoOperation operation = new InfoOperation(
-                context, context.cluster(), context.configuration().repositories(chosen));
+                context, context.cluster(), context.configuration().repositories(asOf.apply(context, chosen)));
         PrintStream out = context.console().out();
         if (label != null) {
             if (!BackupLabel.isValid(label)) {

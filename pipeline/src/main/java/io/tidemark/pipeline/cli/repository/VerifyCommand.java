@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command {@code verify}: reads back everything that restores need. */
@@ -60,7 +61,9 @@ public final class VerifyCommand implements Verb {
             description = "Take damaged objects from the other repositories. Nothing is overwritten.")
     boolean repair;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Mixin AsOfOption asOf = new AsOfOption();
+
+@Option(names = "--json", description = "One JSON object a repository and line.")
     boolean json;
 
     @Override
@@ -79,8 +82,9 @@ public final class VerifyCommand implements Verb {
                 maxTime == null ? null : RepairCommand.time("--max-time", maxTime),
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO);
-        VerifyOperation operation = new VerifyOperation(context, context.cluster());
-        List<RepositorySettings> repositories = context.configuration().repositories(chosen);
+        List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
+if (repair && context.asOf().isPresent()) { throw new UsageError("--repair does not go with --repository-as-of: an earlier state of a bucket can only be read"); }
+VerifyOperation operation = new VerifyOperation(context, context.cluster());
         ProgressLine progress = new ProgressLine("verify", context.console(), context.clock(), context.cpu());
         List<Verified> all = progress.shownDuring(() -> operation.run(repositories, wish, progress));
         RuntimeException fault = VerifyOperation.fault(all);

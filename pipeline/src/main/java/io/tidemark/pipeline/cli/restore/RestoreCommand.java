@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -73,6 +74,9 @@ public final class RestoreCommand implements Verb {
     @Nullable
     String root;
 
+    @Mixin
+    AsOfOption asOf = new AsOfOption();
+
     @Option(names = "--dry-run", description = "Print the plan and write nothing.")
     boolean dryRun;
 
@@ -114,7 +118,8 @@ public final class RestoreCommand implements Verb {
         List<String> configuration =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         UndoneStatement statement = asked.before(times);
-        try (RestoreOperation operation = new RestoreOperation(context, repositories, expected, configuration)) {
+        try (RestoreOperation operation =
+                new RestoreOperation(context, asOf.apply(context, repositories), expected, configuration)) {
             TurningPoint point = statement == null
                     ? null
                     : operation.turningPoint(

@@ -30,6 +30,7 @@ import io.tidemark.pipeline.check.store.ClosureProbe;
 import io.tidemark.pipeline.check.store.KeysetProbe;
 import io.tidemark.pipeline.check.store.LagProbe;
 import io.tidemark.pipeline.check.store.LifecycleProbe;
+import io.tidemark.pipeline.check.store.LockProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
@@ -172,6 +173,7 @@ public final class CheckOperation {
             run.add("rivals", new RivalsProbe(repository));
             run.add("absence", new AbsenceProbe(system, repository));
             run.add("lifecycle", new LifecycleProbe(repository));
+            run.add("object-lock", new LockProbe(repository));
             if (repository.place() instanceof RepositoryPlace.Directory place) {
                 run.add(
                         SpaceProbe.NAME,

@@ -59,12 +59,14 @@ public final class RestoreOperation implements AutoCloseable {
         this.context = context;
         this.cluster = context.cluster();
         this.root = root;
+        List<String> carried = new ArrayList<>(configuration);
+        context.asOf().ifPresent(time -> carried.addAll(List.of(RestoreCommandLine.AS_OF, time.toString())));
         // The options are asked for when the plan is written down. Then the repositories are open, so the accepted root
         // is known.
         RestoreCommandLine command = new RestoreCommandLine(
                 context.installation().launcher().toAbsolutePath(),
                 () -> options(
-                        configuration,
+                        carried,
                         cluster.name(),
                         root == null || opened.isEmpty()
                                 ? null

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.util.ArrayList;
@@ -21,11 +22,15 @@ final class SameCommand {
     static String from(BackupLabel backup, RestoreRequest request, List<String> configuration) {
         List<String> words = new ArrayList<>(List.of("tidemark"));
         for (int i = 0; i + 1 < configuration.size(); i += 2) {
-            if (!configuration.get(i).equals("--set")) {
+            if (!configuration.get(i).equals("--set") && !configuration.get(i).equals(RestoreCommandLine.AS_OF)) {
                 words.addAll(configuration.subList(i, i + 2));
             }
         }
         words.addAll(List.of("restore", "--to", request.directory().toString(), "--backup", backup.toString()));
+        int asOf = configuration.indexOf(RestoreCommandLine.AS_OF);
+        if (asOf >= 0) {
+            words.addAll(configuration.subList(asOf, asOf + 2));
+        }
         words.addAll(target(request));
         words.addAll(timeline(request));
         if (request.system() != null) {

@@ -109,6 +109,20 @@ final class ServerPlan {
         }
         addKeys();
         addCopy();
+        if (restoreCommand.readsEarlierState()) {
+            keepFromArchiving();
+        }
+    }
+
+    /** The server cannot see which timelines were begun since that time, so it may choose a number that is taken. */
+    private void keepFromArchiving() {
+        settings = RecoverySettings.withoutArchiving(settings);
+        // The rest of the plan expects that a server in its origin's place archives.
+        notes.replaceAll(note -> note.replace("archives as the origin did", "takes the origin's place")
+                .replace(", and the server archives it", ""));
+        notes.add(
+                "the repository is read as it was, so archive_mode is off: the server cannot see which timelines are taken. Do not let it archive"
+                        + " into this repository. Configure a new one, run tidemark init, switch archiving on, and take a backup");
     }
 
     /** Adds the settings that lead recovery to the target. */

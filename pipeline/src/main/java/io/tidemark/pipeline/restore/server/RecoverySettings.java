@@ -99,6 +99,14 @@ public final class RecoverySettings {
         return all;
     }
 
+    /** Returns the settings for a server that takes its origin's place, but must not archive yet. */
+    public static List<ServerSetting> withoutArchiving(List<ServerSetting> settings) {
+        List<ServerSetting> all = new ArrayList<>(settings);
+        all.removeIf(setting -> setting.name().equals(ARCHIVE_MODE));
+        all.add(new ServerSetting(ARCHIVE_MODE, "off"));
+        return all;
+    }
+
     /** Returns whether a {@code postgresql.auto.conf} still has the setting by which a copy does not archive. */
     public static boolean keepsFromArchiving(String autoConf) {
         return AutoConf.line(ARCHIVE_MODE, List.of(autoConf))

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     --cluster}. Called when a plan is made, because the repositories are open then
  */
 public record RestoreCommandLine(Path launcher, Supplier<List<String>> configuration) {
+    /** The option among those of {@code configuration} with which the repositories are read as they were at a time. */
+    public static final String AS_OF = "--repository-as-of";
+
     public RestoreCommandLine {
         if (!launcher.isAbsolute()) {
             throw new IllegalArgumentException("launcher at relative path '" + launcher + "'");
@@ -55,6 +58,11 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
             text.append(word(word)).append(' ');
         }
         return text.append("%f \"%p\"").toString();
+    }
+
+    /** Returns whether the restore and the command read an earlier state of the repositories. */
+    public boolean readsEarlierState() {
+        return configuration.get().contains(AS_OF);
     }
 
     /** Returns a word quoted for the shell, with each {@code %} doubled for PostgreSQL. */
