@@ -5,14 +5,17 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.Stores;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /**
- * Runs commands on repositories in directories. Commands remember nothing from earlier ones, so that each one sees the changed
+ * Runs commands on repositories in directories. Each command has its own {@code keys.memory} and so remembers nothing from earlier ones,
+ * so that each one sees the changed
  * repository.
  */
 final class DirectoryCommand implements Stores {
@@ -22,7 +25,13 @@ final class DirectoryCommand implements Stores {
 
     /** Runs a command with this working directory. */
     static InProcessCommand.Answer run(Path directory, String... args) {
-        return InProcessCommand.run(directory, LIMIT, new DirectoryCommand(), args);
+        try (ScratchDirectory memory = ScratchDirectory.create("tidemark-memory-")) {
+            String[] words = Stream.concat(
+                            Stream.of(args),
+                            Stream.of("--set", "keys.memory=" + memory.root().resolve("own")))
+                    .toArray(String[]::new);
+            return InProcessCommand.run(directory, LIMIT, new DirectoryCommand(), words);
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.catalog;
 
-import java.util.Locale;
+import io.tidemark.pipeline.host.EnumWord;
 
 /**
  * Says how a WAL segment is stored, compared with the server's file in pg_wal. It is the field {@code state} of the segment's
@@ -17,6 +17,6 @@ public enum WalState {
     /** Returns the word that facts have. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWord.of(this);
     }
 }

@@ -29,7 +29,7 @@ import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The one place where control code waits for reactive code. Import the methods statically:
+ * Lets sequential code wait for reactive code. No other class does that. Import the methods statically:
  *
  * <pre>{@code
  * try (Repository repository = await(site.open(cluster, settings))) {
@@ -38,23 +38,24 @@ import reactor.core.scheduler.Schedulers;
  * }
  * }</pre>
  *
- * <p><b>Threads.</b> Only a thread that belongs to one operation may wait: that of a command, of a test, or of {@link #sequential}.
- * Event loops and the threads of pools are refused, because the awaited work may need that very thread. So never call a method that
- * waits from the lambda of a Reactor operator: wrap the call in {@link #sequential}. Requests that should run side by side stay one
- * publisher, {@code awaitList(names.flatMap(store::get, 8))}.
+ * <p><b>Threads.</b> A thread may wait only if it belongs to one operation: the thread of a command, of a test, or of {@link #sequential}.
+ *
+ * Event loops and the threads of pools are refused, because the awaited work may need the same thread. So never call a method that
+ * waits from the lambda of a Reactor operator: wrap the call in {@link #sequential}. To run requests at the same time, wait for one
+ * publisher that makes them all: {@code awaitList(names.flatMap(store::get, 8))}.
  *
  * <p><b>Failures</b> are thrown as the publisher has signalled them. Only checked exceptions are wrapped: an {@link IOException} in an
  * {@link UncheckedIOException}, any other by {@link Exceptions#propagate}. {@link #sequential} unwraps both again.
  *
  * <p><b>Cancellation.</b> An interrupt, or the deadline of {@link #within}, cancels the subscription and throws an {@link Error} that
  * ends the operation. So {@code catch (RuntimeException e)} means the same as {@code onErrorResume}: it sees every failure and no
- * cancellation. {@code finally} blocks run, but each further wait is cancelled before it subscribes, except {@link #awaitCleanUp}.
+ * cancellation. {@code finally} blocks run, but every later wait is cancelled before it subscribes. Only {@link #awaitCleanUp} still waits.
  */
 public final class Await {
     /** How many items {@link #awaitEach} asks for ahead of its consumer. */
     private static final int PREFETCH = 32;
 
-    /** The earliest deadline of the calls of {@link #within} that this thread is in, on the scale of {@link System#nanoTime}. */
+    /** The earliest deadline that {@link #within} has set for this thread, as a value of {@link System#nanoTime}. */
     private static final ThreadLocal<@Nullable Long> DEADLINE = new ThreadLocal<>();
 
     /** The threads of {@link #sequential} that were cancelled, and that may still clean up. */
@@ -93,8 +94,8 @@ public final class Await {
     }
 
     /**
-     * Passes each item to the consumer, on this thread, so the consumer may wait too. Only a few items are asked for ahead. Those are
-     * dropped if the consumer throws, so this is not for buffers or other items that must be released.
+     * Passes each item to the consumer, on this thread, so the consumer may wait too. Only a few items are asked for ahead. They are
+     * dropped if the consumer throws. So do not use this method for buffers or other items that must be released.
      */
     public static <T> void awaitEach(Flux<T> items, Consumer<? super T> consumer) {
         try (Signals<T> signals = new Signals<>(items, PREFETCH)) {
@@ -122,7 +123,7 @@ public final class Await {
     }
 
     /**
-     * Waits for work that has to be done even after a cancellation; for {@code finally} blocks. Neither an interrupt nor the deadline
+     * Waits for work that has to be done even after a cancellation. Use it in {@code finally} blocks. Neither an interrupt nor the deadline
      * of {@link #within} ends it.
      *
      * @throws DeadlinePassed if the work takes longer than its own limit
@@ -174,7 +175,7 @@ public final class Await {
 
     /**
      * Returns sequential code as a {@code Mono}, for a reactive caller or to run it beside other work. Each subscription starts a
-     * thread, so this is for whole operations and not for each object of a listing. Cancelling interrupts the thread and returns at
+     * thread, so use it for whole operations and not for each object of a listing. Cancelling interrupts the thread and returns at
      * once; {@link #settle} waits for its clean-up. If the steps return null, the {@code Mono} is empty.
      */
     public static <T> Mono<T> sequential(Callable<? extends @Nullable T> steps) {
@@ -204,7 +205,10 @@ public final class Await {
         sink.success(result);
     }
 
-    /** Waits until all cancelled threads of {@link #sequential} have cleaned up, but not longer than the limit. For the end of a process. */
+    /**
+     * Waits until all cancelled threads of {@link #sequential} have cleaned up, but not longer than the limit. Call it before the process
+     * ends.
+     */
     public static void settle(Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         try {
@@ -222,7 +226,7 @@ public final class Await {
         }
     }
 
-    /** Ends an operation. It is an {@code Error}, so that code which goes on after a failure does not go on after this. */
+    /** Ends an operation. It is an {@code Error}, so that code which catches failures and continues does not catch it. */
     private static final class Cancellation extends Error {
         Cancellation() {
             super("the operation was cancelled");
@@ -256,7 +260,7 @@ public final class Await {
             source.subscribe(this);
         }
 
-        /** Subscribes in any case. */
+        /** Subscribes even if the operation was cancelled. */
         Signals(Publisher<T> source) {
             this.demand = Long.MAX_VALUE;
             requireOwnThread();
@@ -282,7 +286,10 @@ public final class Await {
             return left;
         }
 
-        /** Returns the value of a {@code Mono}. One that has come is returned even after an interrupt, so that the caller can close it. */
+        /**
+         * Returns the value of a {@code Mono}. A value that has arrived is returned even after an interrupt, so that the caller can close
+         * it.
+         */
         @Nullable
         T only() {
             while (!ended) {
@@ -358,7 +365,10 @@ public final class Await {
             LockSupport.unpark(reader);
         }
 
-        /** Cancels what has not ended. The interrupt is hidden meanwhile: it would close a file channel that a clean-up uses. */
+        /**
+         * Cancels the subscription if it has not ended. The interrupt is cleared meanwhile, because it would close the file channels of a
+         * clean-up.
+         */
         @Override
         public void close() {
             closed = true;

@@ -175,8 +175,8 @@ public final class CommandContext {
     }
 
     /**
-     * Makes every store of this context show its bucket as it was at a time, and refuse every change with {@code AccessRefused}. Call it before
-     * the first store is used.
+     * Makes every store of this context show its bucket as it was at a time, and refuse every change with {@code AccessRefused}. Call it
+     * before the first store is used.
      */
     public void readAsOf(Instant time) {
         configured.readAsOf(time);

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.host.EnumWord;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -30,7 +31,6 @@ import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -106,17 +106,17 @@ public final class Json {
                 return null;
             }
             TypeAdapter<T> plain = gson.getDelegateAdapter(this, token);
-            return new Writing<>(value -> arranged(type, plain.toJsonTree(value).getAsJsonObject()));
+            Set<String> inline = named(type, Inline.class);
+            Set<String> optional = named(type, IfPresent.class);
+            return new Writing<>(value -> arranged(plain.toJsonTree(value).getAsJsonObject(), inline, optional));
         }
 
         private static String word(Enum<?> constant) {
             String text = constant.toString();
-            return text.equals(constant.name()) ? text.toLowerCase(Locale.ROOT).replace('_', '-') : text;
+            return text.equals(constant.name()) ? EnumWord.of(constant) : text;
         }
 
-        private static JsonObject arranged(Class<?> type, JsonObject fields) {
-            Set<String> inline = named(type, Inline.class);
-            Set<String> optional = named(type, IfPresent.class);
+        private static JsonObject arranged(JsonObject fields, Set<String> inline, Set<String> optional) {
             JsonObject result = new JsonObject();
             fields.asMap().forEach((name, value) -> {
                 if (value.isJsonNull() && (inline.contains(name) || optional.contains(name))) {

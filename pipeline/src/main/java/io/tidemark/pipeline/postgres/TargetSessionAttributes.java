@@ -2,7 +2,7 @@ package io.tidemark.pipeline.postgres;
 
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.UsageError;
-import java.util.Locale;
+import io.tidemark.pipeline.host.EnumWord;
 import java.util.Optional;
 
 /** Decides which of several hosts is suitable. Source: PostgreSQL 17, libpq, target_session_attrs. */
@@ -60,6 +60,6 @@ public enum TargetSessionAttributes {
     /** Returns the value as in a connection string. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWord.of(this);
     }
 }

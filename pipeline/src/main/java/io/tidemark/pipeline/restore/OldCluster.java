@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore;
 
+import io.tidemark.pipeline.host.EnumWord;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ public record OldCluster(@Nullable Path walFrom, Set<Consent> consents) {
         /** Returns the option of {@code restore}. */
         @Override
         public String toString() {
-            return "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return "--" + EnumWord.of(this);
         }
     }
 

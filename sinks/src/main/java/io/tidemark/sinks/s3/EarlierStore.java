@@ -23,8 +23,8 @@ import reactor.core.publisher.Mono;
 import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
 /**
- * Shows a bucket with versions as it was at one time. A plain DELETE only hides an object behind a delete marker, also a locked one, and a PUT
- * hides it behind a newer version. This store sees past both. It refuses every change with {@link AccessRefused}.
+ * Shows a bucket with versions as it was at one time. A plain DELETE only hides an object behind a delete marker, also a locked one, and a
+ * PUT hides it behind a newer version. This store sees past both. It refuses every change with {@link AccessRefused}.
  */
 final class EarlierStore implements ObjectStore {
 

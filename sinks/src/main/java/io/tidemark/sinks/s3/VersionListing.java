@@ -29,8 +29,8 @@ record VersionListing(
     record Version(ObjectName name, @Nullable String id, long sizeBytes, Instant made, boolean isLatest) {
 
         /**
-         * Amazon S3 gives times in whole seconds, and versions and delete markers come in two lists. Of two from the same second, the one that is
-         * current counts, and otherwise the object. Among objects, the listing has the newer one first.
+         * Amazon S3 gives times in whole seconds, and versions and delete markers come in two lists. Of two from the same second, the one
+         * that is current counts, and otherwise the object. Among objects, the listing has the newer one first.
          */
         private Version newer(Version listedLater) {
             int order = Comparator.comparing(Version::made)

@@ -7,16 +7,17 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file that PostgreSQL asks for.
+ * Describes one file that PostgreSQL asks for.
  *
- * @param destination relative to the data directory, or absolute
- * @param through the last segment that a restore has planned with: no file up to it can be absent; null if there was no plan
- * @param branch which content this server follows if a repository has several for one file
+ * @param destination where the file must be written: an absolute path, or one that starts in the data directory
+ * @param through the last segment in the plan of the restore. If a file up to this one is missing, that is an error. Null if no
+ *     restore has made a plan.
+ * @param branch says which content this server needs if a repository has several for one file
  */
 public record FetchRequest(
         WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
 
-    /** For a server that takes whatever has the file's name. */
+    /** Makes a request for a server that has not chosen a branch. It gets the content that was archived first. */
     public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through) {
         this(file, destination, through, ChosenBranch.none());
     }

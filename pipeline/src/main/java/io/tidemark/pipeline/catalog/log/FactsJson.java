@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
@@ -73,7 +74,7 @@ final class FactsJson {
             json.add("changed", changed(facts.changed()));
         }
         add(json, "damage", facts.damage(), lsn -> new JsonPrimitive(lsn.toString()));
-        add(json, "cut", facts.cut().stream().sorted().toList(), part -> new JsonPrimitive(word(part)));
+        add(json, "cut", facts.cut().stream().sorted().toList(), part -> new JsonPrimitive(EnumWord.of(part)));
         return json;
     }
 
@@ -207,7 +208,7 @@ final class FactsJson {
 
     private static JsonObject named(LogFacts.Named one) {
         JsonObject json = by(one.lsn(), one.xid());
-        json.addProperty("catalog", word(one.change().catalog()));
+        json.addProperty("catalog", EnumWord.of(one.change().catalog()));
         json.addProperty("database", one.change().database());
         CatalogRowJson.write(one.change().row(), json);
         return json;
@@ -227,15 +228,11 @@ final class FactsJson {
         List<String> words =
                 elements(json, "cut").stream().map(JsonElement::getAsString).toList();
         for (LogFacts.Part part : LogFacts.Part.values()) {
-            if (words.contains(word(part))) {
+            if (words.contains(EnumWord.of(part))) {
                 cut.add(part);
             }
         }
         return cut;
-    }
-
-    private static String word(Enum<?> part) {
-        return part.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static JsonObject at(Lsn lsn, Instant time, @Nullable String name, String value) {

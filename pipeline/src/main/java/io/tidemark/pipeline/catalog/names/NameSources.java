@@ -29,7 +29,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** Divides a path through the timelines at its backups, and reads the names of objects for each part: from the backup, and from the WAL since. */
+/**
+ * Divides a path through the timelines at its backups, and reads the names of objects for each part: from the backup, and from the WAL
+ * since.
+ */
 public final class NameSources {
 
     private final ArchivedLog log;

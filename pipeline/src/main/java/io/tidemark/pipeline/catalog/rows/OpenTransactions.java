@@ -78,8 +78,8 @@ final class OpenTransactions {
     }
 
     /**
-     * Returns whether one of the transactions may end in a segment. A subtransaction ends in a record of its parent, which has an earlier ID.
-     * IDs wrap around, so they are compared by their difference.
+     * Returns whether one of the transactions may end in a segment. A subtransaction ends in a record of its parent, which has an earlier
+     * ID. IDs wrap around, so they are compared by their difference.
      */
     boolean mayEndIn(LogFacts facts) {
         LogFacts.XidRange xids = facts.xids();

@@ -4,7 +4,9 @@ import io.tidemark.pipeline.catalog.names.TableNames;
 import io.tidemark.pipeline.wal.RowChange;
 import java.util.Comparator;
 
-/** How many rows of one table a transaction has changed. A row that moves to another partition counts as updated in the one that it leaves. */
+/**
+ * How many rows of one table a transaction has changed. A row that moves to another partition counts as updated in the one that it leaves.
+ */
 public record TableRows(TableNames.Table table, long inserted, long updated, long deleted) {
 
     /** The table with the most changed rows comes first. */

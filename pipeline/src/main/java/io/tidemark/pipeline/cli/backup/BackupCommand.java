@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.cli.backup;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.BackupPlan;
@@ -133,8 +130,8 @@ public final class BackupCommand implements Verb {
                 finish(
                         context,
                         opened.all(),
-                        await(progress.shownDuring(sequential(
-                                () -> source == null ? backup.run(request, progress) : backup.run(source, progress)))));
+                        progress.shownDuring(
+                                () -> source == null ? backup.run(request, progress) : backup.run(source, progress)));
             } else if (source == null) {
                 OnlineBackup.Plan plan = backup.plan(request);
                 report(

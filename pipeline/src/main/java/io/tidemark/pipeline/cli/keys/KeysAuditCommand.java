@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ProgressLine;
@@ -54,10 +51,10 @@ final class KeysAuditCommand implements Verb {
         Collection<ClusterSettings> clusters = clusters(context);
         KeyName said = key == null ? null : name(key);
         ProgressLine progress = new ProgressLine("keys audit", context.console(), context.clock(), context.cpu());
-        List<AuditedRepository> looks = await(progress.shownDuring(sequential(() -> clusters.stream()
+        List<AuditedRepository> looks = progress.shownDuring(() -> clusters.stream()
                 .flatMap(cluster -> context.configuration().repositories(chosen).stream()
                         .map(repository -> new KeysOperation(context, cluster).audit(repository, progress)))
-                .toList())));
+                .toList());
         KeyName name = said == null ? null : said.lookedForIn(systems(looks));
         if (json) {
             looks.forEach(look -> context.console().out().println(Json.of(AuditReport.of(look, name))));

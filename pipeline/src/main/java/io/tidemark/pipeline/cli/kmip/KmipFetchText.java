@@ -6,6 +6,7 @@ import io.tidemark.pipeline.extras.kmip.KeyFetch;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.How;
 import io.tidemark.pipeline.extras.kmip.KeyFetch.Shown;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
 import io.tidemark.pipeline.keys.kmip.KmipService;
@@ -57,7 +58,7 @@ final class KmipFetchText {
                 KmipKey.of(shown.entry()),
                 shown.bytes(),
                 Objects.toString(shown.checkValue(), null),
-                perils.stream().map(KmipWords::option).toList(),
+                perils.stream().map(EnumWord::of).toList(),
                 file);
         PrintStream out = context.console().out();
         if (json) {

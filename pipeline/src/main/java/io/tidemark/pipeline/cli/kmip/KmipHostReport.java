@@ -6,6 +6,7 @@ import io.tidemark.kmip.message.operation.Query;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Found;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
+import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,7 +57,7 @@ record KmipHostReport(
     static KmipHostReport of(Host host, Instant now) {
         Found found = host.found();
         KmipException failure = host.failure();
-        String check = failure instanceof KmipException.TlsRefused refused ? KmipWords.option(refused.check()) : null;
+        String check = failure instanceof KmipException.TlsRefused refused ? EnumWord.of(refused.check()) : null;
         return new KmipHostReport(
                 host.host().toString(),
                 found != null,
@@ -79,7 +80,7 @@ record KmipHostReport(
                 answer.serverName(),
                 answer.serverVersion(),
                 answer.operations().stream().map(Object::toString).toList(),
-                answer.objectTypes().stream().map(KmipWords::option).toList(),
+                answer.objectTypes().stream().map(EnumWord::of).toList(),
                 report.tlsVersion(),
                 report.cipherSuite(),
                 report.serverCertificates().stream()

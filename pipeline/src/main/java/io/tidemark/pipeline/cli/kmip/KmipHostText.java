@@ -9,6 +9,7 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Found;
 import io.tidemark.pipeline.extras.kmip.ServerDiagnosis.Host;
+import io.tidemark.pipeline.host.EnumWord;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +79,7 @@ final class KmipHostText {
     /** Returns a word for the kind of failure that never changes; for TLS, the check that failed. */
     static String what(KmipException failure) {
         return failure instanceof KmipException.TlsRefused refused
-                ? "TLS " + KmipWords.option(refused.check())
+                ? "TLS " + EnumWord.of(refused.check())
                 : failure.code();
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.kmip;
 import io.tidemark.kmip.message.attribute.ObjectType;
 import io.tidemark.kmip.message.attribute.State;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.EnumWord;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -37,18 +38,13 @@ final class KmipWords {
                         .collect(Collectors.joining(" "));
     }
 
-    /** Returns for example {@code cessation-of-operation}, as options and JSON have it. */
-    static String option(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
     /** Returns the value with this name in an option. The error message does not repeat the text. */
     static <E extends Enum<E>> E parse(String option, E[] values, String text) {
         String wanted = text.toLowerCase(Locale.ROOT).replace('_', '-').replace(' ', '-');
         return Arrays.stream(values)
-                .filter(value -> option(value).equals(wanted))
+                .filter(value -> EnumWord.of(value).equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new UsageError(option + ": expected one of "
-                        + Arrays.stream(values).map(KmipWords::option).collect(Collectors.joining(", "))));
+                        + Arrays.stream(values).map(EnumWord::of).collect(Collectors.joining(", "))));
     }
 }

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.cli.repository;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -82,8 +79,7 @@ public final class CopyCommand implements Verb {
                 context,
                 dryRun
                         ? operation.run(sources, target, share, RunMode.DRY_RUN, progress)
-                        : await(progress.shownDuring(
-                                sequential(() -> operation.run(sources, target, share, RunMode.APPLY, progress)))));
+                        : progress.shownDuring(() -> operation.run(sources, target, share, RunMode.APPLY, progress)));
     }
 
     private List<RepositorySettings> sources(CommandContext context, RepositorySettings target) {

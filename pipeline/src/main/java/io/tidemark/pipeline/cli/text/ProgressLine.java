@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -69,14 +68,6 @@ public final class ProgressLine implements Progress {
     public void advance(long bytes, long inSteps) {
         done.addAndGet(bytes);
         steps.addAndGet(inSteps);
-    }
-
-    /** Returns the same work; the line is shown from the subscription to the end. */
-    public <T> Mono<T> shownDuring(Mono<T> work) {
-        if (console.verbosity() == Verbosity.QUIET) {
-            return work;
-        }
-        return Mono.using(this::start, ignored -> work, this::stop);
     }
 
     /** Runs steps on this thread, and shows the line meanwhile. */

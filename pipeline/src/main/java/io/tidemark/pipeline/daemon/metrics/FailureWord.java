@@ -14,13 +14,13 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.sinks.StoreException;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The names for kinds of failures, as they appear in the label {@code kind}. */
 public final class FailureWord {
-    static final String DEADLINE = word(FailureKind.DEADLINE);
+    static final String DEADLINE = EnumWord.of(FailureKind.DEADLINE);
 
     /** An optional repository was not used for a while, because it had failed. */
     static final String SKIPPED = "skipped";
@@ -31,21 +31,22 @@ public final class FailureWord {
 
     public static String of(@Nullable Throwable failure) {
         if (failure instanceof TidemarkException ours) {
-            return word(ours.kind());
+            return EnumWord.of(ours.kind());
         }
         if (failure instanceof StoreException store) {
-            return word(store.kind() == StoreException.Kind.INTEGRITY ? FailureKind.INTEGRITY : FailureKind.STORE);
+            return EnumWord.of(
+                    store.kind() == StoreException.Kind.INTEGRITY ? FailureKind.INTEGRITY : FailureKind.STORE);
         }
         if (failure instanceof KeyMismatch || failure instanceof MalformedKey) {
-            return word(FailureKind.KEYS);
+            return EnumWord.of(FailureKind.KEYS);
         }
-        return failure instanceof CryptoException ? word(FailureKind.INTEGRITY) : BUG;
+        return failure instanceof CryptoException ? EnumWord.of(FailureKind.INTEGRITY) : BUG;
     }
 
     /** Returns a failure of the kind that a word names, for one that has happened in another process. */
     public static RuntimeException failure(String word, String message) {
         for (FailureKind kind : FailureKind.values()) {
-            if (word(kind).equals(word)) {
+            if (EnumWord.of(kind).equals(word)) {
                 return failure(kind, message);
             }
         }
@@ -64,9 +65,5 @@ public final class FailureWord {
             case BUSY -> new Busy(message);
             case DEADLINE -> new DeadlinePassed(message);
         };
-    }
-
-    private static String word(FailureKind kind) {
-        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions that may be the DELETE or the UPDATE that a user wants to undo. The WAL does not contain statements, so only a person can
- * tell the accident from the application's own work.
+ * The transactions that may be the DELETE or the UPDATE that a user wants to undo. The WAL does not contain statements, so only a person
+ * can tell the accident from the application's own work.
  *
  * @param listed the largest ones and the newest one, the newest first; never empty
  * @param count how many there are in all

@@ -40,9 +40,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an UPDATE.
- * Searches along one timeline: the one that the
- * user names, or the one that a restore to the newest moment follows.
+ * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an
+ * UPDATE. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
  */
 public final class TurningPointSearch {
     private static final int MOST_OTHERS = 10;

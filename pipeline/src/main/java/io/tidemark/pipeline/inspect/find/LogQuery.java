@@ -133,7 +133,9 @@ public sealed interface LogQuery {
         }
     }
 
-    /** Searches for the transactions that changed the most rows of a table. Without a beginning, it searches the last day in the archive. */
+    /**
+     * Searches for the transactions that changed the most rows of a table. Without a beginning, it searches the last day in the archive.
+     */
     record OfTable(WantedName table, TimeWindow window, int count) implements LogQuery {
         @Override
         public Found ask(LogSearch search, Scheduler cpu) {

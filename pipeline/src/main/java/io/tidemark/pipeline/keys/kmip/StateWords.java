@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
 import io.tidemark.kmip.message.attribute.State;
-import java.util.Locale;
+import io.tidemark.pipeline.host.EnumWord;
 
 /** Helpers for the states of keys. */
 final class StateWords {
@@ -13,6 +13,6 @@ final class StateWords {
 
     /** Returns the state for messages, for example {@code pre-active}. */
     static String of(State state) {
-        return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWord.of(state);
     }
 }

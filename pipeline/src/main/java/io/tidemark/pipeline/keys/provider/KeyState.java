@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.keys.provider;
 
-import java.util.Locale;
+import io.tidemark.pipeline.host.EnumWord;
 
 /** The state of a fetched key, in the terms of KMIP. Destroyed keys are never fetched. */
 public enum KeyState {
@@ -16,6 +16,6 @@ public enum KeyState {
 
     /** Returns the name for messages, for example {@code pre-active}. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWord.of(this);
     }
 }

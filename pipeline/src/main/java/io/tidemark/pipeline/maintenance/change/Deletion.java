@@ -16,8 +16,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Deletes from one repository and counts what it has deleted. A dry run only counts. If the store refuses to delete something, this is
- * noted and the rest is still deleted.
+ * Deletes from one repository and counts what it has deleted. A dry run only counts. If the store refuses to delete an object, the refusal
+ * is recorded and the other objects are still deleted.
  */
 public final class Deletion {
     private static final int AT_ONCE = 8;
@@ -40,7 +40,7 @@ public final class Deletion {
         awaitDone(listed.flatMap(object -> deleting(object, List.of()), AT_ONCE));
     }
 
-    /** Deletes one object when it is subscribed, and then its companions, which are not counted. */
+    /** Returns the work that deletes one object and then the objects that belong to it. Only the first object is counted. */
     public Mono<Void> deleting(StoredObject object, List<ObjectName> companions) {
         Flux<Void> work = mode.isDryRun()
                 ? Flux.empty()
@@ -54,7 +54,7 @@ public final class Deletion {
                 .onErrorResume(AccessRefused.class, why -> noted(object.name(), why));
     }
 
-    /** Removes the rest of unfinished uploads. A leftover that is found several times is removed and counted once. */
+    /** Removes what unfinished uploads have left behind. A leftover that is found several times is removed and counted once. */
     public void discard(Flux<Leftover> found) {
         awaitDone(found.filter(leftover -> seenLeftovers.add(leftover.id()))
                 .flatMap(this::discarding, AT_ONCE)

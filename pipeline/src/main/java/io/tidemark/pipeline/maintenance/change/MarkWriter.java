@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Puts the small objects that decide something: tombstones, holds, lists of expired WAL, and manifests of backups that are given up.
+ * Stores the small objects that record a decision: tombstones, holds, lists of expired WAL, and manifests of backups that are given up.
  *
  * @param tool Tidemark's name and version, stored with each object
  */
@@ -41,8 +41,8 @@ public record MarkWriter(Compress compress, String tool, Clock clock) {
     }
 
     /**
-     * Gives up an interrupted backup: puts a manifest which says that there will be no backup of this label. If the backup still runs after
-     * all, it finds the name of its manifest taken and publishes nothing.
+     * Gives up an interrupted backup: stores a manifest which says that there will be no backup with this label. If the backup is
+     * still running, it cannot store its own manifest under that name, and so it fails.
      *
      * @return false if another manifest was there first
      */
@@ -59,11 +59,11 @@ public record MarkWriter(Compress compress, String tool, Clock clock) {
                         .with("node", node.toString())
                         .with("frames", new ManifestFrames(List.of(new FrameStart(0, null))).json()));
         PutReceipt receipt = await(repository.objects().put(ObjectNames.manifest(system, label), body));
-        // If the same text was there already, another repair has put it.
+        // If the same text is there already, another run of repair has stored it.
         return receipt instanceof PutReceipt.Stored || receipt instanceof PutReceipt.AlreadyStored;
     }
 
-    /** @param more adds to the metadata that every object has */
+    /** @param more adds fields to the metadata that every object has */
     public SealedBody body(String kind, byte[] content, UnaryOperator<Facts> more) {
         return SealedBody.ofBytes(
                 ByteBuffer.wrap(content),

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lines of a report about single objects. All are counted, and the first {@value #MOST_NAMED} are kept. May be called from any thread. */
+/**
+ * Collects the lines of a report that are about single objects. All lines are counted, and the first {@value #MOST_NAMED} are kept. May be
+ * called from any thread.
+ */
 public final class Remarks {
     private static final int MOST_NAMED = 1000;
 

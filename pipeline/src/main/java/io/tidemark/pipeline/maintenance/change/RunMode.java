@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.change;
 
-/** Whether a run changes anything. */
+/** Says whether a command changes the repository, or only shows what it would change. */
 public enum RunMode {
     DRY_RUN,
     APPLY;

@@ -1,8 +1,8 @@
 /**
- * What expiry, repair and copy share when they change a repository.
- * Start with {@link MarkWriter}, which puts the small objects that decide something, and {@link Deletion}, which deletes and counts.
- * Flow: a decision -> a mark or a deletion, unless the {@link RunMode} is a dry run -> figures and {@link Remarks} for the report.
- * Never decides what is changed.
+ * Has the classes with which expiry, repair and copy change a repository.
+ * Start with {@link MarkWriter}, which stores the small objects that record a decision, and {@link Deletion}, which deletes and counts.
+ * Flow: a decision -> a mark or a deletion, unless the {@link RunMode} is a dry run -> counts and {@link Remarks} for the report.
+ * The callers decide what is changed.
  */
 @NullMarked
 package io.tidemark.pipeline.maintenance.change;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.postgres.conninfo;
 
 import io.tidemark.pipeline.failure.UsageError;
-import java.util.Locale;
+import io.tidemark.pipeline.host.EnumWord;
 
 /** How a TCP connection is protected. */
 public enum SslMode {
@@ -33,6 +33,6 @@ public enum SslMode {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return EnumWord.of(this);
     }
 }

@@ -20,7 +20,6 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Sinks;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 final class ConsoleTextTest {
@@ -125,14 +124,15 @@ final class ConsoleTextTest {
             }
         };
         ProgressLine line = new ProgressLine("backup", console(sink, verbosity), virtual, time);
-        Sinks.One<String> work = Sinks.one();
+
         line.expect(1 << 30);
-        var running = line.shownDuring(work.asMono()).subscribe();
-        line.advance(512 << 20);
+        String result = line.shownDuring(() -> {
+            line.advance(512 << 20);
+            time.advanceTimeBy(Duration.ofSeconds(25));
+            return "done";
+        });
         time.advanceTimeBy(Duration.ofSeconds(25));
-        work.tryEmitValue("done").orThrow();
-        time.advanceTimeBy(Duration.ofSeconds(25));
-        running.dispose();
+        assertThat(result).isEqualTo("done");
         return text();
     }
 }
