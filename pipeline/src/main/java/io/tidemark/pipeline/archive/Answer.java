@@ -29,6 +29,10 @@ public sealed interface Answer {
         GAP,
         /** The repository could not be reached. The next try may succeed. */
         UNREACHABLE,
+        /**
+         * The store itself does not answer, as a separate request without any key has shown. Only {@link StreamingStandby} finds this out.
+         */
+        STORE_AWAY,
         /** Damage, wrong keys or a wrong configuration: a person has to do something. */
         WRONG
     }

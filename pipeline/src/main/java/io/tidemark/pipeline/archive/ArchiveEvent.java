@@ -86,5 +86,21 @@ final class ArchiveEvent {
             "optional repository answers again: run 'tidemark copy --to' with its name, which brings what it has"
                     + " missed");
 
+    static final EventKind STORE_AWAY = new EventKind(
+            "TM-ARC-051",
+            Severity.WARN,
+            "the store does not answer: this standby does not wait for it, and asks it again in 20 s");
+
+    static final EventKind PROMOTED_WITHOUT_ARCHIVE = new EventKind(
+            "TM-ARC-052",
+            Severity.ERROR,
+            "the store does not answer, and this standby was streaming a moment ago: the promotion goes on without the archive."
+                    + " WAL that only the archive has is not replayed. Run 'tidemark check' when the store is back");
+
+    static final EventKind PROMOTION_WAITS = new EventKind(
+            "TM-ARC-053",
+            Severity.ERROR,
+            "the store does not answer, and the promotion waits for it, because this standby may lack archived WAL");
+
     private ArchiveEvent() {}
 }

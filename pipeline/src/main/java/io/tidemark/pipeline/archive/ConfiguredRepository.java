@@ -2,6 +2,7 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.sinks.ObjectStore;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
@@ -10,8 +11,15 @@ import reactor.core.publisher.Mono;
  *
  * @param place its address, as the configuration has it
  * @param opening opens the repository anew for each subscriber, who has to close it
+ * @param store emits the store, which can be asked without any key
  */
-public record ConfiguredRepository(String name, Requirement requirement, String place, Mono<Repository> opening) {
+public record ConfiguredRepository(
+        String name, Requirement requirement, String place, Mono<Repository> opening, Mono<ObjectStore> store) {
+
+    /** For a repository that always counts as reachable. */
+    public ConfiguredRepository(String name, Requirement requirement, String place, Mono<Repository> opening) {
+        this(name, requirement, place, opening, Mono.empty());
+    }
 
     public ConfiguredRepository(String name, Requirement requirement, Mono<Repository> opening) {
         this(name, requirement, name, opening);

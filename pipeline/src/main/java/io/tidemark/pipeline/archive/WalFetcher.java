@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -59,6 +60,9 @@ public final class WalFetcher {
 
     /** Whether somebody has asked this standby to become a primary. */
     private volatile boolean promoted;
+
+    /** Null without {@code --standby}. */
+    private volatile @Nullable StreamingStandby standby;
 
     /**
      * @param repositories to ask, in this order; at least one
@@ -151,6 +155,11 @@ public final class WalFetcher {
                 .subscribeOn(files);
     }
 
+    /** Makes this fetcher answer one call of {@code archive-get --standby}. */
+    public void serve(StreamingStandby streaming) {
+        standby = streaming;
+    }
+
     private RepositorySearch search(
             Repository repository, FetchRequest request, Function<FoundFile, Mono<Void>> target) {
         return new RepositorySearch(repository, origin, server, request, target, events);
@@ -158,16 +167,34 @@ public final class WalFetcher {
 
     private Mono<Answer> askUntilSure(FetchRequest request, Admission admission, Duration pause, long until) {
         lookForPromotion();
-        return askAll(request, admission).flatMap(answer -> {
-            if (!(answer instanceof Answer.InDoubt doubt) || !worthWaiting(doubt) || now() >= until) {
-                return Mono.just(answer);
-            }
-            if (pause.equals(FIRST_PAUSE)) {
-                events.report(event(ArchiveEvent.RETRYING, request, doubt));
-            }
-            Duration longer = pause.plus(pause).compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause) : LONGEST_PAUSE;
-            return Mono.delay(pause, files).then(Mono.defer(() -> askUntilSure(request, admission, longer, until)));
-        });
+        return askAll(request, admission)
+                .flatMap(answer ->
+                        standby == null ? Mono.just(answer) : Mono.just(answer).publishOn(files))
+                .flatMap(answer -> {
+                    if (!(answer instanceof Answer.InDoubt doubt)) {
+                        return Mono.just(answer);
+                    }
+                    StreamingStandby streaming = standby;
+                    if (streaming != null) {
+                        streaming.note(doubt);
+                    }
+                    if (!worthWaiting(doubt) || now() >= until) {
+                        return Mono.just(answer);
+                    }
+                    if (pause.equals(FIRST_PAUSE)) {
+                        events.report(
+                                streaming != null && doubt.doubt() == Doubt.STORE_AWAY
+                                        ? event(ArchiveEvent.PROMOTION_WAITS, request, doubt)
+                                                .with(
+                                                        "because",
+                                                        streaming.objection().orElse(""))
+                                        : event(ArchiveEvent.RETRYING, request, doubt));
+                    }
+                    Duration longer =
+                            pause.plus(pause).compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause) : LONGEST_PAUSE;
+                    return Mono.delay(pause, files)
+                            .then(Mono.defer(() -> askUntilSure(request, admission, longer, until)));
+                });
     }
 
     /**
@@ -179,7 +206,18 @@ public final class WalFetcher {
     }
 
     private boolean worthWaiting(Answer.InDoubt doubt) {
+        if (doubt.doubt() == Doubt.STORE_AWAY) {
+            lookForPromotion();
+            return promoted && !mayGoWithout(doubt);
+        }
         return doubt.doubt() == Doubt.GAP || origin.isStandby();
+    }
+
+    private boolean mayGoWithout(Answer.InDoubt doubt) {
+        StreamingStandby streaming = standby;
+        return streaming != null
+                && doubt.doubt() == Doubt.STORE_AWAY
+                && streaming.objection().isEmpty();
     }
 
     private long now() {
@@ -188,12 +226,17 @@ public final class WalFetcher {
 
     /**
      * Returns whether a standby may be told "absent" although this is in doubt. A standby only asks again later, while a doubt
-     * would shut it down. During a promotion it may not: then "absent" would end the recovery too early. Blocks for a moment.
+     * would shut it down. During a promotion it may not: then "absent" would end the recovery too early. {@link StreamingStandby} is the
+     * exception. Blocks for a moment.
      */
     public boolean mayTellStandbyAbsent(FetchRequest request, Answer.InDoubt doubt) {
         lookForPromotion();
         if (!origin.isStandby() || promoted) {
-            return false;
+            boolean goesOn = mayGoWithout(doubt);
+            if (goesOn) {
+                events.report(event(ArchiveEvent.PROMOTED_WITHOUT_ARCHIVE, request, doubt));
+            }
+            return goesOn;
         }
         events.report(event(ArchiveEvent.STANDBY_TOLD_ABSENT, request, doubt));
         return true;
@@ -242,12 +285,14 @@ public final class WalFetcher {
     }
 
     private Mono<Answer> ask(ConfiguredRepository repository, FetchRequest request, Admission admission) {
-        return repository
+        Mono<Answer> asking = repository
                 .use(opened -> search(opened, request, found -> delivery.write(found, request, admission))
                         .run())
                 .timeout(settings.deadline(), files)
                 // An Error is a fault of this process and says nothing about the file.
                 .onErrorResume(Exception.class, error -> Mono.just(doubt(repository, error)));
+        StreamingStandby streaming = standby;
+        return streaming == null ? asking : streaming.watching(repository, asking);
     }
 
     private static Answer doubt(ConfiguredRepository repository, Throwable error) {
@@ -283,6 +328,10 @@ public final class WalFetcher {
         Answer.InDoubt told = doubts.stream()
                 .filter(doubt -> doubt.doubt() == Doubt.GAP)
                 .findFirst()
+                // A store that is away is the answer only if no other repository has a doubt of another kind.
+                .or(() -> doubts.stream()
+                        .filter(doubt -> doubt.doubt() != Doubt.STORE_AWAY)
+                        .findFirst())
                 .orElse(doubts.get(0));
         doubts.stream()
                 .filter(doubt -> doubt != told)

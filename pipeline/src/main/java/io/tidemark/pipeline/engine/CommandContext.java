@@ -279,6 +279,8 @@ public final class CommandContext {
     public ConfiguredRepository archive(ClusterSettings cluster, RepositorySettings repository) {
         RepositoryAccess access = repositories(cluster);
         String place = repository.place().of(cluster.name());
+        Mono<ObjectStore> store =
+                Mono.fromSupplier(() -> store(cluster, repository)).subscribeOn(files());
         if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
             // This shows now whether the libraries for buckets are installed, before anything is done.
             configured.buckets();
@@ -288,10 +290,11 @@ public final class CommandContext {
                     repository.name(),
                     repository.requirement(),
                     place + " at " + bucket.s3().endpoint(),
-                    Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()));
+                    Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()),
+                    store);
         }
         return new ConfiguredRepository(
-                repository.name(), repository.requirement(), place, opened(access, cluster, repository));
+                repository.name(), repository.requirement(), place, opened(access, cluster, repository), store);
     }
 
     private Mono<Repository> opened(RepositoryAccess access, ClusterSettings cluster, RepositorySettings repository) {

@@ -41,10 +41,11 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@code <repository id>.<name of the capture, with dots for slashes>}: this capture of key files is stored.
  * <li>{@code away.<system identifier>.<node>}: the principal key is out of reach since the file's time.
  * <li>{@code away-<digest of the repository's place>.<number of failures>}: the repository failed last at the file's time.
+ * <li>{@code mark-<digest of a subject>}: one of the {@link TimeMarks}.
  * </ul>
  */
 public final class MemoryDirectory
-        implements GenerationMemory, AdmissionMemory, CaptureMemory, OutageMemory, RepositoryOutages {
+        implements GenerationMemory, AdmissionMemory, CaptureMemory, OutageMemory, RepositoryOutages, TimeMarks {
     private static final long LISTING_COUNTS_MILLIS = TimeUnit.HOURS.toMillis(LISTING_COUNTS_HOURS);
 
     private final Path directory;
@@ -155,6 +156,33 @@ public final class MemoryDirectory
     public Mono<Boolean> answered(String place) {
         String key = key("away", place);
         return Mono.fromCallable(() -> forget(key, highest(key))).subscribeOn(files);
+    }
+
+    @Override
+    public Optional<Instant> markedAt(String subject) {
+        try {
+            return Optional.of(Files.getLastModifiedTime(markOf(subject)).toInstant());
+        } catch (IOException | RuntimeException none) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean mark(String subject) {
+        return make(markOf(subject), KeysEvent.SAVING_NOT_WRITTEN);
+    }
+
+    @Override
+    public void unmark(String subject) {
+        try {
+            Files.deleteIfExists(markOf(subject));
+        } catch (IOException | RuntimeException left) {
+            // Readers of marks ignore old ones.
+        }
+    }
+
+    private Path markOf(String subject) {
+        return directory.resolve(key("mark", subject));
     }
 
     private Optional<Instant> pauseEnd(String key, int failures) {

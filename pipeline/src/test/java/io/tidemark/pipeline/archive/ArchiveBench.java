@@ -129,6 +129,12 @@ public final class ArchiveBench implements AutoCloseable {
         return this;
     }
 
+    /** Adds a repository whose store {@code archive-get --standby} can ask by itself. */
+    ArchiveBench probed(String name, ObjectStore store, Mono<Repository> opening) {
+        repositories.add(new ConfiguredRepository(name, Requirement.REQUIRED, "/" + name, opening, Mono.just(store)));
+        return this;
+    }
+
     ArchiveBench optional(String name, ObjectStore store) {
         repositories.add(configured(name, Requirement.OPTIONAL, Mono.fromSupplier(() -> repository(name, store))));
         return this;

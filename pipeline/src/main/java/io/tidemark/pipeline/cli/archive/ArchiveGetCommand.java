@@ -44,6 +44,13 @@ public final class ArchiveGetCommand implements Verb {
     List<String> repositories = List.of();
 
     @Option(
+            names = "--standby",
+            description =
+                    "For a streaming standby: if the store does not answer, give up within seconds and let a promotion go on."
+                            + " WAL that only the archive has is then not replayed.")
+    boolean standby;
+
+    @Option(
             names = "--through",
             paramLabel = "SEGMENT",
             description = "Nothing up to this segment is ever absent. Written by restore.")
@@ -108,13 +115,21 @@ public final class ArchiveGetCommand implements Verb {
         return Mono.fromCallable(() -> Origin.find(cluster.dataDirectory(), workingDirectory))
                 .subscribeOn(context.files())
                 .flatMap(origin -> {
-                    WalFetcher fetcher = new WalOperations(context, cluster).fetcher(origin, repositories);
+                    WalOperations operations = new WalOperations(context, cluster);
+                    WalFetcher fetcher = operations.fetcher(origin, repositories);
                     FetchRequest request = request(origin);
-                    return fetching.fetch(origin, repositories, fetcher, request)
-                            .flatMap(answer -> answer instanceof Answer.InDoubt doubt
-                                    ? Mono.defer(() -> inDoubt(fetcher, request, doubt))
-                                            .subscribeOn(context.files())
-                                    : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
+                    Mono<Answer> fetched = Mono.defer(() -> fetching.fetch(origin, repositories, fetcher, request));
+                    Mono<Answer> answered = !standby
+                            ? fetched
+                            : Mono.fromCallable(() ->
+                                            operations.standby(origin, request).orElse(null))
+                                    .doOnNext(fetcher::serve)
+                                    .flatMap(streaming ->
+                                            fetched.publishOn(context.files()).doOnNext(streaming::end))
+                                    .switchIfEmpty(fetched);
+                    return answered.flatMap(answer -> answer instanceof Answer.InDoubt doubt
+                            ? Mono.defer(() -> inDoubt(fetcher, request, doubt)).subscribeOn(context.files())
+                            : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
                 });
     }
 

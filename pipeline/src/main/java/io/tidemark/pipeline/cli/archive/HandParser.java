@@ -24,6 +24,7 @@ public final class HandParser {
     private @Nullable String cluster;
     private @Nullable String through;
     private @Nullable String branch;
+    private boolean standby;
     private @Nullable String asOf;
     private Verbosity verbosity = Verbosity.NORMAL;
 
@@ -37,6 +38,11 @@ public final class HandParser {
         if (!parser.repositories.isEmpty() || parser.through != null || parser.branch != null) {
             throw new UsageError(
                     "archive-push has no --repository, --through and --branch: it writes to every repository");
+        }
+        if (parser.standby) {
+            throw new UsageError(
+                    "archive-push has no --standby",
+                    "it belongs into restore_command: tidemark archive-get --standby %f %p");
         }
         if (parser.asOf != null) {
             throw new UsageError(
@@ -58,6 +64,7 @@ public final class HandParser {
         command.repositories = List.copyOf(parser.repositories);
         command.through = parser.through;
         command.branch = parser.branch;
+        command.standby = parser.standby;
         command.asOf = parser.asOf;
         return new Invocation(command, parser.options());
     }
@@ -101,6 +108,7 @@ public final class HandParser {
     private void flag(String argument, String name) {
         switch (argument) {
             case "--quiet" -> verbosity = Verbosity.QUIET;
+            case "--standby" -> standby = true;
             case "--with-pieces" ->
                 throw new NotInThisVersion("--with-pieces belongs to streamed WAL, which is not in this version");
             default -> throw new UsageError("unknown option " + name, "tidemark " + command + " --help");

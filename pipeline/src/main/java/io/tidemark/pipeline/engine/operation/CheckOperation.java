@@ -13,6 +13,7 @@ import io.tidemark.pipeline.check.host.SpaceProbe;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.RecoveryProbe;
 import io.tidemark.pipeline.check.recovery.RivalsProbe;
 import io.tidemark.pipeline.check.server.ArchiverProbe;
@@ -172,6 +173,7 @@ public final class CheckOperation {
             run.add("closure", new ClosureProbe(repository));
             run.add("rivals", new RivalsProbe(repository));
             run.add("absence", new AbsenceProbe(system, repository));
+            run.add("failover", new FailoverProbe(repository, context.clock()));
             run.add("lifecycle", new LifecycleProbe(repository));
             run.add("object-lock", new LockProbe(repository));
             if (repository.place() instanceof RepositoryPlace.Directory place) {

@@ -1,0 +1,117 @@
+package io.tidemark.it.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Server;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Standbys with {@code archive-get --standby} are promoted while the bucket does not answer. */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+final class FailoverWithoutStoreTest {
+
+    private static final long SEED = 37_001;
+
+    private final Cluster cluster;
+    private final S3Server store;
+    private final ChaosProxy proxy;
+    private final Ledger ledger = new Ledger(SEED);
+
+    FailoverWithoutStoreTest(TestEnvironment environment, S3Servers servers) throws IOException {
+        store = servers.minio();
+        proxy = new ChaosProxy(store.endpoint());
+        cluster = new Cluster(environment, 17, List.of("far")).inBucket("far", store);
+    }
+
+    @AfterEach
+    void cleanUp() {
+        cluster.close();
+        proxy.close();
+    }
+
+    @Test
+    void streamingStandby_isPromoted_andCheckFindsWhatItLacks_butOneThatNeverStreamedStops() throws Exception {
+        cluster.initRepositories();
+        PostgresServer primary = cluster.newServerWith(ledger);
+        PostgresServer streaming = standby("streaming", "primary_conninfo = '" + cluster.connection(primary) + "'");
+        PostgresServer following = standby("following", "primary_conninfo = ''");
+        try (Connection session = primary.connect()) {
+            Cluster.await(
+                    session, "SELECT count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming'", "it streams");
+            ledger.write(session, 5);
+        }
+        Ledger.State streamed = ledger.last().state();
+        try (Connection session = streaming.connect()) {
+            Cluster.await(
+                    session,
+                    "SELECT count(*) = %d FROM journal".formatted(ledger.last().number()),
+                    "it has the last commit");
+            // From here on the standbys reach neither the store nor the primary, which goes on archiving.
+            proxy.delay(Duration.ofHours(1));
+            Cluster.execute(session, "ALTER SYSTEM SET primary_conninfo = ''");
+            Cluster.text(session, "SELECT pg_reload_conf()");
+            Cluster.await(session, "SELECT count(*) = 0 FROM pg_stat_wal_receiver", "the stream has ended");
+        }
+        try (Connection session = primary.connect()) {
+            ledger.write(session, 3);
+            Cluster.archiveEverything(session);
+        }
+        primary.stopAtOnce();
+
+        long begun = System.nanoTime();
+        try (Connection session = streaming.connect()) {
+            Cluster.promote(session);
+            System.out.println("promoted without the store in "
+                    + Duration.ofNanos(System.nanoTime() - begun).toMillis() + " ms");
+            assertThat(Ledger.read(session)).isEqualTo(streamed);
+            assertThat(Files.readString(cluster.directory().resolve("log/streaming.log")))
+                    .contains("TM-ARC-051", "TM-ARC-052");
+            Cluster.archiveEverything(session);
+        }
+        assertThat(cluster.product().run("check").said())
+                .contains("later commits of timeline 1, which the promoted server has not replayed", "--timeline 1");
+
+        try (Connection session = following.connect()) {
+            Cluster.text(session, "SELECT pg_promote(false)");
+        }
+        Cluster.awaitStop(following);
+        assertThat(following.lastLog())
+                .contains("TM-ARC-053", "has not streamed", "exit code 205")
+                .doesNotContain("TM-ARC-052");
+    }
+
+    /** Starts a standby whose restore_command reaches the bucket through the proxy. */
+    private PostgresServer standby(String name, String primary) throws IOException {
+        PostgresServer standby = cluster.restore(
+                name,
+                "--latest",
+                "--set",
+                "repository.far.s3.endpoint=" + proxy.endpoint(),
+                "--set",
+                "archive-get.patience=2s",
+                "--set",
+                "daemon.start=never");
+        Path settings = standby.dataDirectory().resolve("postgresql.auto.conf");
+        Files.writeString(settings, Files.readString(settings).replace(" archive-get ", " archive-get --standby "));
+        Cluster.makeStandby(
+                standby,
+                primary,
+                "archive_mode = on",
+                "archive_command = '" + cluster.product().archiveCommand().replace("'", "''") + "'");
+        standby.start();
+        return standby;
+    }
+}

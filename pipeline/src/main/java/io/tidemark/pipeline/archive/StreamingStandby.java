@@ -1,0 +1,214 @@
+package io.tidemark.pipeline.archive;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.archive.Answer.Doubt;
+import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.keys.RepositoryAccess;
+import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.wal.WalFileName;
+import io.tidemark.sinks.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * One call of {@code archive-get --standby}: the only exception to "doubt is never absence". If the store does not answer, a standby that
+ * was streaming a moment ago is told that the file is absent, even while it is promoted. So an outage of the store does not block a
+ * failover.
+ *
+ * <p>Each call may be a new process, so what must be remembered is in {@link TimeMarks}. Marks from before the server's start do not count.
+ */
+public final class StreamingStandby {
+
+    /** A fetch that ends within this time needs no further request. */
+    private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
+
+    private static final Duration PROBE = Duration.ofSeconds(5);
+
+    /** A promotion asks for several files, and must not wait for each. */
+    private static final Duration OUTAGE_COUNTS = Duration.ofSeconds(20);
+
+    private static final Duration RECENTLY = Duration.ofMinutes(10);
+
+    private final Origin origin;
+    private final FetchRequest request;
+    private final TimeMarks marks;
+    private final Scheduler files;
+    private final EventLog events;
+    private final String server;
+    private final Instant started;
+
+    private StreamingStandby(
+            Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events, Instant started)
+            throws IOException {
+        this.origin = origin;
+        this.request = request;
+        this.marks = marks;
+        this.files = files;
+        this.events = events;
+        this.server = origin.directory().toRealPath().toString();
+        this.started = started;
+    }
+
+    /** Begins a call, and notes whether the server has streamed until now. Empty if the server is not a running standby. Blocks. */
+    public static Optional<StreamingStandby> begin(
+            Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events) throws IOException {
+        StreamingSigns signs = new StreamingSigns(origin.directory());
+        Optional<Instant> started = signs.serverStart();
+        if (started.isEmpty()) {
+            return Optional.empty();
+        }
+        StreamingStandby standby = new StreamingStandby(origin, request, marks, files, events, started.get());
+        if (!origin.isStandby()) {
+            return Optional.of(standby).filter(StreamingStandby::isLastStepOfPromotion);
+        }
+        if (standby.marked("asked")
+                .map(signs::isWrittenAfter)
+                .orElseGet(() -> signs.isBegunAfter(started.get(), request.file()))) {
+            standby.mark("streamed");
+            // The stream has brought newer WAL than the gap that was seen before it.
+            marks.unmark(standby.subject("gap"));
+        }
+        return Optional.of(standby);
+    }
+
+    /**
+     * PostgreSQL removes {@code standby.signal} and then asks for the history of its old timeline, which it has in {@code pg_wal} too.
+     * Source: PostgreSQL 17, {@code StartupXLOG} (xlog.c).
+     */
+    private boolean isLastStepOfPromotion() {
+        return request.file() instanceof WalFileName.History
+                && Files.notExists(origin.directory().resolve("recovery.signal"))
+                && isYoung("asked", RECENTLY);
+    }
+
+    /** Ends the call. Blocks. */
+    public void end(Answer answer) {
+        if (answer instanceof Answer.Found && request.file() instanceof WalFileName.Segment) {
+            marks.unmark(subject("gap"));
+        }
+        // Without an earlier call, only the request for a segment can show that the server has streamed.
+        if (request.file() instanceof WalFileName.Segment || marked("asked").isPresent()) {
+            mark("asked");
+        }
+    }
+
+    /** Remembers an answer that shows WAL in the archive which this server does not have. Blocks. */
+    void note(Answer.InDoubt doubt) {
+        if (doubt.doubt() == Doubt.GAP
+                || (doubt.doubt() == Doubt.WRONG && request.file() instanceof WalFileName.Segment)) {
+            mark("gap");
+        }
+    }
+
+    /** Returns the repository's answer, or {@link Doubt#STORE_AWAY} as soon as its store does not answer. A slow download is not ended. */
+    Mono<Answer> watching(ConfiguredRepository repository, Mono<Answer> asking) {
+        Mono<Answer> watch = Mono.delay(BETWEEN_PROBES, files)
+                .then(probe(repository))
+                .repeat()
+                .next();
+        // A failure that may pass can also be that of a key server, or of one object.
+        Mono<Answer> asked =
+                asking.flatMap(answer -> answer instanceof Answer.InDoubt doubt && doubt.doubt() == Doubt.UNREACHABLE
+                        ? probe(repository).defaultIfEmpty(answer)
+                        : Mono.just(answer));
+        return Mono.defer(() -> isYoung(outage(repository), OUTAGE_COUNTS)
+                        ? Mono.just(away(
+                                repository,
+                                new StoreFailed(
+                                        "repository \"" + repository.name() + "\" did not answer a moment ago")))
+                        : Mono.firstWithSignal(asked, watch))
+                .subscribeOn(files);
+    }
+
+    /** Reads the repository's marker. Empty if the store answers, even with a refusal. */
+    private Mono<Answer> probe(ConfiguredRepository repository) {
+        return repository
+                .store()
+                .flatMap(store -> RepositoryAccess.marker(store).timeout(PROBE, files))
+                .then(Mono.<Throwable>empty())
+                .onErrorResume(
+                        TimeoutException.class,
+                        late -> Mono.just(new StoreFailed(
+                                "repository \"" + repository.name() + "\" did not answer within " + PROBE.toSeconds()
+                                        + " s",
+                                late)))
+                .onErrorResume(
+                        Exception.class,
+                        error -> error instanceof StoreException store && store.isTransient()
+                                ? Mono.just(error)
+                                : Mono.empty())
+                .publishOn(files)
+                .map(why -> {
+                    mark(outage(repository));
+                    events.report(event(ArchiveEvent.STORE_AWAY)
+                            .with("repository", repository.name())
+                            .with("why", SystemWords.of(why)));
+                    return away(repository, why);
+                });
+    }
+
+    private static Answer away(ConfiguredRepository repository, Throwable why) {
+        return new Answer.InDoubt(repository.name(), Doubt.STORE_AWAY, why);
+    }
+
+    /** Returns why a promotion may not go on without the archive; empty if it may. Blocks. */
+    Optional<String> objection() {
+        if (!origin.isStandby()) {
+            return Optional.empty();
+        }
+        if (marked("gap").isPresent() || isPlannedByRestore()) {
+            return Optional.of("the archive is known to have WAL that this server has not replayed");
+        }
+        return isYoung("streamed", RECENTLY)
+                ? Optional.empty()
+                : Optional.of("it has not streamed in the last " + RECENTLY.toMinutes() + " minutes");
+    }
+
+    private boolean isPlannedByRestore() {
+        WalSegmentName through = request.through();
+        return through != null
+                && request.file()
+                        .segment()
+                        .filter(asked -> asked.withTimeline(through.timeline()).compareTo(through) <= 0)
+                        .isPresent();
+    }
+
+    private Event event(EventKind kind) {
+        return Event.of(kind).with("file", request.file());
+    }
+
+    private static String outage(ConfiguredRepository repository) {
+        return "away " + repository.place();
+    }
+
+    private String subject(String what) {
+        return "standby " + server + " " + what;
+    }
+
+    private void mark(String what) {
+        marks.mark(subject(what));
+    }
+
+    private Optional<Instant> marked(String what) {
+        return marks.markedAt(subject(what)).filter(time -> !time.isBefore(started));
+    }
+
+    private boolean isYoung(String what, Duration limit) {
+        Instant now = Instant.ofEpochMilli(files.now(TimeUnit.MILLISECONDS));
+        return marked(what)
+                .filter(time -> !time.isAfter(now) && time.plus(limit).isAfter(now))
+                .isPresent();
+    }
+}
