@@ -30,6 +30,20 @@ groups:
             `tidemark daemon status` shows the last error of each repository, `tidemark check` what to do about it. If the figure grows while
             there is no error, is archive_command set, and does the server run?
 
+      # If Tidemark cannot see the server's processes, as in another container, TidemarkRecoverableOld fires instead when WAL is written.
+      - alert: TidemarkPrimaryDoesNotArchive
+        expr: tidemark_wal_archiver_running == 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The primary of {{ $labels.cluster }} on {{ $labels.instance }} does not archive at all"
+          description: >-
+            archive_mode is off, as in a restored copy that has become production. PostgreSQL removes its WAL, and what is committed now cannot
+            be restored.
+          action: >-
+            `tidemark check` names the settings. Restart the server with them, then run `tidemark backup`.
+
       - alert: TidemarkWalDiskFillsUp
         expr: tidemark_wal_disk_lasts_seconds < 14400 and on(cluster, instance) tidemark_wal_oldest_waiting_seconds > 300
         for: 2m
@@ -107,8 +121,9 @@ groups:
           action: >-
             See why the scheduled backup did not run or failed, and run `tidemark backup`.
 
+      # Another node's backup may take longer than two hours. If it never ends, TidemarkBackupOld fires.
       - alert: TidemarkScheduledBackupFailed
-        expr: tidemark_schedule_success == 0
+        expr: tidemark_schedule_success == 0 unless on(cluster, instance) tidemark_schedule_waiting == 1
         for: 2h
         labels:
           severity: warning
@@ -250,8 +265,11 @@ groups:
           action: >-
             Renew it in its file. Files that change are read again, nothing has to be restarted.
 
+      # A token that lasts only minutes is fine as long as somebody renews it.
       - alert: TidemarkTokenExpires
-        expr: tidemark_expiry_timestamp_seconds{what="token"} - time() < 900
+        expr: >-
+          tidemark_expiry_timestamp_seconds{what="token"} - time() < 900
+          and tidemark_expiry_timestamp_seconds - tidemark_expiry_timestamp_seconds offset 15m < 60
         for: 2m
         labels:
           severity: critical

@@ -16,9 +16,10 @@ import io.tidemark.pipeline.keys.vault.VaultReport;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -41,13 +42,23 @@ final class Expiries {
         this.clock = context.clock();
     }
 
-    /** Asks all servers and files at each subscription, one after the other. Never fails. */
+    /** Returns the certificates. Asks all servers and files at each subscription, one after the other. Never fails. */
     static Flux<Expiry> of(CommandContext context) {
         Expiries expiries = new Expiries(context);
-        return Flux.defer(() -> Flux.concat(expiries.ofKmip(), expiries.ofVault(), expiries.ofBuckets()))
-                .doOnNext(expiry -> expiries.known.put(expiry.what() + " " + expiry.name(), expiry))
-                .thenMany(Flux.defer(() -> Flux.fromIterable(expiries.known.values())))
-                .sort(Comparator.comparing(Expiry::until));
+        return expiries.remembered(
+                () -> Flux.concat(expiries.ofKmip(), expiries.ofVault(expiries::certificate), expiries.ofBuckets()));
+    }
+
+    /** Does the same for Vault's tokens, which are renewed within minutes or hours. */
+    static Flux<Expiry> ofTokens(CommandContext context) {
+        Expiries expiries = new Expiries(context);
+        return expiries.remembered(() -> expiries.ofVault(expiries::token));
+    }
+
+    private Flux<Expiry> remembered(Supplier<Flux<Expiry>> asking) {
+        return Flux.defer(asking)
+                .doOnNext(expiry -> known.put(expiry.what() + " " + expiry.name(), expiry))
+                .thenMany(Flux.defer(() -> Flux.fromIterable(known.values())));
     }
 
     private Flux<Expiry> ofKmip() {
@@ -88,24 +99,29 @@ final class Expiries {
                 .flux();
     }
 
-    private Flux<Expiry> ofVault() {
+    private Flux<Expiry> ofVault(BiFunction<VaultKeyProvider, VaultReport, Flux<Expiry>> expiring) {
         return Flux.defer(() -> Flux.fromIterable(context.keys().vaults()))
                 .transform(inTurn(
                         vault -> vault.examine()
-                                .flatMapMany(report -> ofReport(vault, report))
+                                .flatMapMany(report -> expiring.apply(vault, report))
                                 .onErrorComplete(),
                         1));
     }
 
-    private Flux<Expiry> ofReport(VaultKeyProvider vault, VaultReport report) {
-        Flux<Expiry> certificate = first(
+    private Flux<Expiry> certificate(VaultKeyProvider vault, VaultReport report) {
+        return first(
                 vault.name(),
                 SERVER,
                 Flux.fromIterable(report.serverCertificates()).map(CertificateFacts::notAfter));
+    }
+
+    private Flux<Expiry> token(VaultKeyProvider vault, VaultReport report) {
+        if (report.token() instanceof VaultReport.Lasting) {
+            known.remove(TOKEN + " " + vault.name());
+        }
         return report.token() instanceof VaultReport.Expiring token
-                ? certificate.concatWithValues(
-                        new Expiry(TOKEN, vault.name(), clock.instant().plus(token.left())))
-                : certificate;
+                ? Flux.just(new Expiry(TOKEN, vault.name(), clock.instant().plus(token.left())))
+                : Flux.empty();
     }
 
     private Flux<Expiry> ofBuckets() {

@@ -11,6 +11,10 @@ enum Figure {
     PROCESS_MEMORY("process_resident_memory_bytes", "memory that the process takes of the machine"),
 
     WAL_READABLE("tidemark_wal_readable", "1 where pg_wal could be read the last time, else 0", "cluster"),
+    WAL_ARCHIVER(
+            "tidemark_wal_archiver_running",
+            "1 if the primary has an archiver process, 0 if archive_mode is off; missing on a standby, and if the server's processes cannot be seen",
+            "cluster"),
     WAL_WAITING("tidemark_wal_waiting_files", "files in pg_wal that wait to be archived", "cluster"),
     WAL_WAITING_BYTES("tidemark_wal_waiting_bytes", "bytes of the segments among these", "cluster"),
     WAL_OLDEST(
@@ -54,11 +58,15 @@ enum Figure {
 
     SCHEDULE_NEXT("tidemark_schedule_next_timestamp_seconds", "when the next scheduled backup begins", "cluster"),
     SCHEDULE_RUNNING("tidemark_schedule_running", "1 while a scheduled backup runs, else 0", "cluster"),
+    SCHEDULE_WAITING(
+            "tidemark_schedule_waiting",
+            "1 while a scheduled backup is due and another backup of the cluster runs, else 0",
+            "cluster"),
     SCHEDULE_TAKEN("tidemark_schedule_backups_total", "scheduled backups that were stored", "cluster"),
     SCHEDULE_FAILURES("tidemark_schedule_failures_total", "how often a scheduled backup failed", "cluster"),
     SCHEDULE_GOOD(
             "tidemark_schedule_success",
-            "1 where the last scheduled backup was good, or there was none yet, else 0",
+            "0 if the last scheduled backup failed, or while it waits for that of another node, else 1",
             "cluster"),
 
     JOB_NEXT(

@@ -12,10 +12,12 @@ import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -30,6 +32,9 @@ public final class HostMetrics implements StatusReport {
     private static final Duration TICK = Duration.ofSeconds(5);
     private static final Duration EXPIRIES = Duration.ofHours(1);
 
+    /** A token that lasts an hour would seem to expire between two hourly looks, although it was renewed. */
+    private static final Duration TOKENS = Duration.ofMinutes(1);
+
     private final Clock clock;
     private final Scheduler files;
     private final Instant started;
@@ -39,6 +44,7 @@ public final class HostMetrics implements StatusReport {
     private final Range range;
     private volatile List<ClusterWatch> watches = List.of();
     private volatile Survey<List<Standing.Expiry>> expiries;
+    private volatile Survey<List<Standing.Expiry>> tokens;
     private volatile MapWatch maps;
     private volatile Schedules schedules = cluster -> null;
 
@@ -69,6 +75,7 @@ public final class HostMetrics implements StatusReport {
         this.files = files;
         this.started = clock.instant();
         this.expiries = new Survey<>(Mono.empty(), EXPIRIES, clock);
+        this.tokens = new Survey<>(Mono.empty(), TOKENS, clock);
         this.maps = new MapWatch(List.of(), clock, files);
         this.memory = new Survey<>(Mono.fromCallable(ProcessMemory::bytes).subscribeOn(files), TICK, clock);
     }
@@ -113,6 +120,12 @@ public final class HostMetrics implements StatusReport {
     /** Watches the clusters of a configuration, in place of those of the last one. The counts continue. Never blocks. */
     public void watch(CommandContext context) {
         watch(WatchedCluster.all(context), range == Range.THIS_HOST ? Flux.empty() : Expiries.of(context));
+        watchTokens(range == Range.THIS_HOST ? Flux.empty() : Expiries.ofTokens(context));
+    }
+
+    synchronized void watchTokens(Flux<Standing.Expiry> expiring) {
+        tokens.stop();
+        tokens = new Survey<>(expiring.collectList().subscribeOn(files), TOKENS, clock);
     }
 
     /** @param expiring asks files and key servers at each subscription for what expires */
@@ -144,6 +157,7 @@ public final class HostMetrics implements StatusReport {
         return () -> {
             looking.dispose();
             memory.stop();
+            tokens.stop();
             expiries.stop();
             watches.forEach(ClusterWatch::stop);
             maps.stop();
@@ -159,6 +173,7 @@ public final class HostMetrics implements StatusReport {
     void look() {
         memory.askIfDue();
         expiries.askIfDue();
+        tokens.askIfDue();
         Instant now = clock.instant();
         watches.forEach(watch -> watch.look(now));
     }
@@ -166,7 +181,11 @@ public final class HostMetrics implements StatusReport {
     @Override
     public Standing now() {
         Long bytes = memory.last().answer();
-        List<Standing.Expiry> known = expiries.last().answer();
+        List<Standing.Expiry> known = Stream.of(expiries, tokens)
+                .flatMap(survey -> Stream.ofNullable(survey.last().answer()))
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Standing.Expiry::until))
+                .toList();
         return new Standing(
                 clock.instant(),
                 started,
@@ -174,7 +193,7 @@ public final class HostMetrics implements StatusReport {
                 watches.stream()
                         .map(watch -> watch.standing(schedules.of(watch.name()), schedules.jobs(watch.name())))
                         .toList(),
-                known == null ? List.of() : known);
+                known);
     }
 
     private ClusterCounts of(String cluster) {

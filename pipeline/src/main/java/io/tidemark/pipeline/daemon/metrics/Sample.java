@@ -2,6 +2,7 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,6 +67,9 @@ record Sample(Figure figure, List<String> labels, double value) {
         if (directory == null) {
             return;
         }
+        if (directory.archiver() != ArchiverProcess.UNKNOWN && wal.problem() == null) {
+            samples.add(Figure.WAL_ARCHIVER, directory.archiver() == ArchiverProcess.RUNS ? 1 : 0, name);
+        }
         Instant oldest = directory.waiting().oldest();
         samples.add(Figure.WAL_WAITING, directory.waiting().files(), name);
         samples.add(Figure.WAL_WAITING_BYTES, directory.waiting().bytes(), name);
@@ -84,7 +88,11 @@ record Sample(Figure figure, List<String> labels, double value) {
         samples.add(Figure.SCHEDULE_RUNNING, schedule.since() == null ? 0 : 1, cluster);
         samples.add(Figure.SCHEDULE_TAKEN, schedule.taken(), cluster);
         samples.add(Figure.SCHEDULE_FAILURES, schedule.failures(), cluster);
-        samples.add(Figure.SCHEDULE_GOOD, schedule.lastFailure() == null ? 1 : 0, cluster);
+        samples.add(Figure.SCHEDULE_WAITING, schedule.waitingSince() == null ? 0 : 1, cluster);
+        samples.add(
+                Figure.SCHEDULE_GOOD,
+                schedule.lastFailure() == null && schedule.waitingSince() == null ? 1 : 0,
+                cluster);
     }
 
     private static void ofJob(Samples samples, String cluster, Standing.Job job) {

@@ -123,6 +123,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param taken how many were stored
      * @param failures how many failed
      * @param lastFailure null if the last one was good
+     * @param waitingSince since when a run is due and is left to another node or process; null if none is
      */
     public record Schedule(
             @Nullable Instant next,
@@ -130,7 +131,20 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable Instant lastTaken,
             long taken,
             long failures,
-            @Nullable Fault lastFailure) {}
+            @Nullable Fault lastFailure,
+            @Nullable Instant waitingSince) {
+
+        /** For a schedule that waits for nobody. */
+        public Schedule(
+                @Nullable Instant next,
+                @Nullable Instant since,
+                @Nullable Instant lastTaken,
+                long taken,
+                long failures,
+                @Nullable Fault lastFailure) {
+            this(next, since, lastTaken, taken, failures, lastFailure, null);
+        }
+    }
 
     /**
      * A scheduled job that is not a backup.

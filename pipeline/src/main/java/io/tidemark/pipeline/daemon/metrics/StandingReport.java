@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
@@ -80,7 +81,8 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             long taken,
             long failures,
             @Nullable Instant lastFailure,
-            @Nullable String lastFailureMessage) {
+            @Nullable String lastFailureMessage,
+            @Json.IfPresent @Nullable Instant waitingSince) {
         static OfSchedule of(Standing.Schedule one) {
             return new OfSchedule(
                     one.next(),
@@ -89,7 +91,8 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     one.taken(),
                     one.failures(),
                     part(one.lastFailure(), Standing.Fault::at),
-                    part(one.lastFailure(), Standing.Fault::message));
+                    part(one.lastFailure(), Standing.Fault::message),
+                    one.waitingSince());
         }
     }
 

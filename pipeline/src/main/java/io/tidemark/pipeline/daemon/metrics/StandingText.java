@@ -128,6 +128,10 @@ final class StandingText {
                                 ? "next " + noun + " at " + at(schedule.next())
                                 : "a " + noun + " is running for " + ago(since))
                         + (last == null ? "" : "; the last one ended " + ago(last) + " ago"));
+        Instant waiting = schedule.waitingSince();
+        if (waiting != null) {
+            add("waiting", "for " + ago(waiting) + ": another " + noun + " of the cluster runs, and has not ended yet");
+        }
         Standing.Fault failure = schedule.lastFailure();
         if (failure != null) {
             add("problem", "the scheduled " + noun + " of " + ago(failure.at()) + " ago: " + failure.message());

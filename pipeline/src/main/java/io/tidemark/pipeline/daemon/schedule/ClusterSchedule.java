@@ -46,6 +46,7 @@ final class ClusterSchedule {
     private long taken;
     private long failures;
     private @Nullable Instant lastTaken;
+    private @Nullable Instant waitingSince;
     private Standing.@Nullable Fault lastFailure;
 
     /** @param delaying returns how much later than scheduled a run starts; may block */
@@ -127,6 +128,7 @@ final class ClusterSchedule {
             keep(due);
             events.report(event(done));
         } else if (outcome instanceof Kept) {
+            forgetFailure(due);
             keep(due);
         }
     }
@@ -144,6 +146,7 @@ final class ClusterSchedule {
 
     private synchronized void lookLater() {
         notBefore = clock.instant().plus(LOOK_AGAIN);
+        waitingSince = waitingSince == null ? clock.instant() : waitingSince;
     }
 
     private synchronized void count(Taken done) {
@@ -153,7 +156,20 @@ final class ClusterSchedule {
         lastFailure = done.fault() == null ? null : Standing.Fault.of(clock.instant(), done.fault());
     }
 
+    /** Another node or a person has done the work. A fault in this node's own result stays until there is a result for a later time. */
+    private synchronized void forgetFailure(List<Slot> due) {
+        Instant own = lastTaken;
+        if (failuresInARow > 0
+                || (job.isBackup()
+                        && own != null
+                        && due.stream().anyMatch(slot -> slot.due().isAfter(own)))) {
+            failuresInARow = 0;
+            lastFailure = null;
+        }
+    }
+
     private synchronized void keep(List<Slot> due) {
+        waitingSince = null;
         kept = due.stream().map(Slot::due).max(Instant::compareTo).orElse(kept);
     }
 
@@ -168,6 +184,7 @@ final class ClusterSchedule {
             failures++;
             pause = Math.min(LONGEST_PAUSE_MINUTES, FIRST_PAUSE_MINUTES << Math.min(failuresInARow, 10));
             failuresInARow++;
+            waitingSince = null;
             notBefore = clock.instant().plus(Duration.ofMinutes(pause));
             lastFailure = Standing.Fault.of(clock.instant(), why);
         }
@@ -194,7 +211,7 @@ final class ClusterSchedule {
                 .next(now.minus(delay))
                 .map(slot -> slot.due().plus(delay))
                 .orElse(null);
-        return new Standing.Schedule(next, since, lastTaken, taken, failures, lastFailure);
+        return new Standing.Schedule(next, since, lastTaken, taken, failures, lastFailure, waitingSince);
     }
 
     synchronized Standing.Job asJob() {

@@ -3,6 +3,9 @@ package io.tidemark.pipeline.postgres.pgwal;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.DatabaseState;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -21,12 +24,20 @@ import org.jspecify.annotations.Nullable;
  * @param freeBytes free space for the server's user
  * @param sizeBytes size of the file system
  * @param written end of the last segment that the server has finished; null if there is none yet
+ * @param archiver whether the primary that runs on the directory archives at all
  */
 public record WalDirectory(
         WaitingWal waiting,
         long freeBytes,
         long sizeBytes,
-        @Nullable Lsn written) {
+        @Nullable Lsn written,
+        ArchiverProcess archiver) {
+
+    /** For a directory whose server cannot be seen. */
+    public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
+        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN);
+    }
+
     private static final String READY = ".ready";
     private static final String DONE = ".done";
 
@@ -72,7 +83,22 @@ public record WalDirectory(
                 new WaitingWal(files, size == null ? 0 : segments * size.bytes(), oldest(status, first)),
                 store.getUsableSpace(),
                 store.getTotalSpace(),
-                newest == null || size == null ? null : newest.end(size));
+                written(dataDirectory, newest == null || size == null ? null : newest.end(size)),
+                ArchiverProcess.of(dataDirectory, Path.of("/proc")));
+    }
+
+    /** A server with {@code archive_mode = off} notes no finished segment. But all segments before its last checkpoint are finished. */
+    private static @Nullable Lsn written(Path dataDirectory, @Nullable Lsn noted) {
+        try {
+            PgControl control = PgControl.read(dataDirectory);
+            Lsn finished =
+                    control.checkpoint().alignedDown(control.segmentSize().bytes());
+            return control.state() == DatabaseState.IN_PRODUCTION && (noted == null || noted.isBefore(finished))
+                    ? finished
+                    : noted;
+        } catch (IOException | TidemarkException rewrittenOrNewer) {
+            return noted;
+        }
     }
 
     /** Compares positions only, because these continue after a promotion to a new timeline. */

@@ -158,6 +158,26 @@ final class ClusterScheduleTest {
         assertThat(begun).containsExactly("2026-12-24T12:00:00Z", "2026-12-24T12:02:00Z", "2026-12-24T12:04:00Z");
         assertThat(schedule.standing().failures()).isZero();
         assertThat(events).containsOnly("TM-SCH-006");
+        assertThat(schedule.standing().waitingSince())
+                .as("no backup exists yet")
+                .isEqualTo("2026-12-24T12:00:00Z");
+
+        answer = Mono.just(new Kept());
+        pass(schedule, Duration.ofMinutes(5));
+        assertThat(schedule.standing().waitingSince()).isNull();
+    }
+
+    @Test
+    void failure_isForgotten_whenAnotherNodeHasTakenTheBackup() {
+        answer = Mono.error(new StoreFailed("the bucket does not answer"));
+        ClusterSchedule schedule = schedule(Duration.ZERO);
+        pass(schedule, Duration.ofMinutes(1));
+        assertThat(schedule.standing().lastFailure()).isNotNull();
+
+        answer = Mono.just(new Kept());
+        pass(schedule, Duration.ofMinutes(10));
+
+        assertThat(schedule.standing().lastFailure()).isNull();
     }
 
     @Test
