@@ -84,7 +84,7 @@ public abstract class ForwardingStore implements ObjectStore {
     }
 
     @Override
-    public Mono<DefaultLock> defaultLock(ObjectName sample) {
+    public Mono<LockRule> defaultLock(ObjectName sample) {
         return store.defaultLock(sample);
     }
 

@@ -154,7 +154,7 @@ public interface ObjectStore {
      * @param sample an object that was stored in that way. If the service does not show its rule, the lock of this object stands in for it.
      * @return empty if there is no such rule. Fails as {@link #lifecycle}
      */
-    default Mono<DefaultLock> defaultLock(ObjectName sample) {
+    default Mono<LockRule> defaultLock(ObjectName sample) {
         return Mono.empty();
     }
 

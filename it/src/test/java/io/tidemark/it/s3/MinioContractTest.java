@@ -100,7 +100,8 @@ final class MinioContractTest extends ServerContract {
                             name -> store.putIfAbsent(name, ObjectBody.of(new byte[] {1, 2, 3}))
                                     .retryWhen(closedConnections()),
                             8)
-                    .blockLast(Duration.ofMinutes(2));
+                    .then()
+                    .block(Duration.ofMinutes(2));
             ObjectStore earlier = store.asOf(now(store.list("")
                             .map(StoredObject::modified)
                             .reduce(BinaryOperator.maxBy(Comparator.naturalOrder())))
@@ -109,7 +110,8 @@ final class MinioContractTest extends ServerContract {
             assertThat(now(earlier.list("wal/").count())).isEqualTo(names.size());
             Flux.fromIterable(names)
                     .flatMap(name -> store.delete(name).retryWhen(closedConnections()), 8)
-                    .blockLast(Duration.ofMinutes(2));
+                    .then()
+                    .block(Duration.ofMinutes(2));
             now(store.putIfAbsent(late, ObjectBody.of(new byte[1])).retryWhen(closedConnections()));
             now(store.putIfAbsent(names.get(0), ObjectBody.of(new byte[9])).retryWhen(closedConnections()));
 

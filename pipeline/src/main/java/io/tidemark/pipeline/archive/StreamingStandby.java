@@ -29,7 +29,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>Each call may be a new process, so what must be remembered is in {@link TimeMarks}. Marks from before the server's start do not count.
  */
-public final class StreamingStandby {
+final class StreamingStandby {
 
     /** A fetch that ends within this time needs no further request. */
     private static final Duration BETWEEN_PROBES = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ public final class StreamingStandby {
     }
 
     /** Begins a call, and notes whether the server has streamed until now. Empty if the server is not a running standby. Blocks. */
-    public static Optional<StreamingStandby> begin(
+    static Optional<StreamingStandby> begin(
             Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events) throws IOException {
         StreamingSigns signs = new StreamingSigns(origin.directory());
         Optional<Instant> started = signs.serverStart();
@@ -94,7 +94,7 @@ public final class StreamingStandby {
     }
 
     /** Ends the call. Blocks. */
-    public void end(Answer answer) {
+    void end(Answer answer) {
         if (answer instanceof Answer.Found && request.file() instanceof WalFileName.Segment) {
             marks.unmark(subject("gap"));
         }

@@ -11,9 +11,11 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.sinks.StoreException;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,9 +157,20 @@ public final class WalFetcher {
                 .subscribeOn(files);
     }
 
-    /** Makes this fetcher answer one call of {@code archive-get --standby}. */
-    public void serve(StreamingStandby streaming) {
-        standby = streaming;
+    /**
+     * Makes this fetcher answer one call of {@code archive-get --standby}, which {@link #endCall} ends. Does nothing if the server is not a
+     * running standby. Blocks.
+     */
+    public void serveStandby(FetchRequest request, TimeMarks marks) throws IOException {
+        standby = StreamingStandby.begin(origin, request, marks, files, events).orElse(null);
+    }
+
+    /** Remembers the answer for the standby's next call. Blocks. */
+    public void endCall(Answer answer) {
+        StreamingStandby streaming = standby;
+        if (streaming != null) {
+            streaming.end(answer);
+        }
     }
 
     private RepositorySearch search(

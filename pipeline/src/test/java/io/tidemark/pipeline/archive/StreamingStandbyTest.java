@@ -132,11 +132,9 @@ final class StreamingStandbyTest {
                 Path.of("pg_wal/RECOVERYXLOG"),
                 through == null ? null : WalSegmentName.parse(through));
         WalFetcher fetcher = bench.fetcher();
-        Optional<StreamingStandby> standby =
-                StreamingStandby.begin(bench.origin(), request, marks, bench.files, bench.events::add);
-        standby.ifPresent(fetcher::serve);
+        fetcher.serveStandby(request, marks);
         Answer answer = await(fetcher.fetch(request));
-        standby.ifPresent(one -> one.end(answer));
+        fetcher.endCall(answer);
         return answer instanceof Answer.InDoubt doubt
                 ? fetcher.mayTellStandbyAbsent(request, doubt)
                 : answer instanceof Answer.Absent;

@@ -3,7 +3,7 @@ package io.tidemark.sinks.s3;
 import static io.tidemark.sinks.s3.S3Requests.QUICK;
 import static io.tidemark.sinks.s3.S3Requests.within;
 
-import io.tidemark.sinks.DefaultLock;
+import io.tidemark.sinks.LockRule;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.s3.S3Failure.Request;
 import java.util.List;
@@ -145,7 +145,7 @@ final class BucketRequests {
     }
 
     /** Returns the default rule of Object Lock; empty if the bucket has none. */
-    Mono<DefaultLock> defaultLock() {
+    Mono<LockRule> defaultLock() {
         return requests.call(
                         new Request("s3:GetBucketObjectLockConfiguration", "s3://" + bucket),
                         () -> client.getObjectLockConfiguration(
@@ -153,7 +153,7 @@ final class BucketRequests {
                 .mapNotNull(answer -> answer.objectLockConfiguration())
                 .mapNotNull(lock -> lock.rule())
                 .mapNotNull(rule -> rule.defaultRetention())
-                .map(rule -> new DefaultLock(
+                .map(rule -> new LockRule(
                         String.valueOf(rule.modeAsString()).toLowerCase(Locale.ROOT),
                         Objects.requireNonNullElse(rule.days(), 0)
                                 + 365L * Objects.requireNonNullElse(rule.years(), 0)))

@@ -6,10 +6,10 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.DamagedObject;
-import io.tidemark.sinks.DefaultLock;
 import io.tidemark.sinks.InvalidName;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
+import io.tidemark.sinks.LockRule;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -334,13 +334,13 @@ public final class S3Store implements ObjectStore {
     }
 
     @Override
-    public Mono<DefaultLock> defaultLock(ObjectName sample) {
+    public Mono<LockRule> defaultLock(ObjectName sample) {
         return bucket.defaultLock()
                 .onErrorResume(
                         AccessRefused.class,
                         refused -> requests.head(sample)
                                 .filter(object -> object.objectLockRetainUntilDate() != null)
-                                .map(object -> new DefaultLock(
+                                .map(object -> new LockRule(
                                         String.valueOf(object.objectLockModeAsString())
                                                 .toLowerCase(Locale.ROOT),
                                         Duration.between(object.lastModified(), object.objectLockRetainUntilDate())

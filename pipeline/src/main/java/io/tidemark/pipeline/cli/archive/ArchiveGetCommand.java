@@ -121,12 +121,13 @@ public final class ArchiveGetCommand implements Verb {
                     Mono<Answer> fetched = Mono.defer(() -> fetching.fetch(origin, repositories, fetcher, request));
                     Mono<Answer> answered = !standby
                             ? fetched
-                            : Mono.fromCallable(() ->
-                                            operations.standby(origin, request).orElse(null))
-                                    .doOnNext(fetcher::serve)
-                                    .flatMap(streaming ->
-                                            fetched.publishOn(context.files()).doOnNext(streaming::end))
-                                    .switchIfEmpty(fetched);
+                            : Mono.fromCallable(() -> {
+                                        fetcher.serveStandby(request, operations.marks());
+                                        return fetched;
+                                    })
+                                    .flatMap(answer -> answer)
+                                    .publishOn(context.files())
+                                    .doOnNext(fetcher::endCall);
                     return answered.flatMap(answer -> answer instanceof Answer.InDoubt doubt
                             ? Mono.defer(() -> inDoubt(fetcher, request, doubt)).subscribeOn(context.files())
                             : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));

@@ -3,10 +3,8 @@ package io.tidemark.pipeline.engine.operation;
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.ServerKeys;
-import io.tidemark.pipeline.archive.StreamingStandby;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
-import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -16,10 +14,9 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
+import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.stage.Compress;
-import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
 public final class WalOperations {
@@ -74,9 +71,9 @@ public final class WalOperations {
                 events);
     }
 
-    /** Begins a call of {@code archive-get --standby}; empty if the server is not a running standby. Blocks. */
-    public Optional<StreamingStandby> standby(Origin origin, FetchRequest request) throws IOException {
-        return StreamingStandby.begin(origin, request, context.keys().memory(events), context.files(), events);
+    /** Returns what {@code archive-get --standby} remembers between its calls. */
+    public TimeMarks marks() {
+        return context.keys().memory(events);
     }
 
     private List<ConfiguredRepository> repositories(List<String> names) {

@@ -5,4 +5,4 @@ package io.tidemark.sinks;
  *
  * @param mode {@code governance} or {@code compliance}
  */
-public record DefaultLock(String mode, long days) {}
+public record LockRule(String mode, long days) {}

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.check.store;
+package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
