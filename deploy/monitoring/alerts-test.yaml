@@ -290,3 +290,55 @@ tests:
         eval_time: 119m
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkRepositoryDamaged
+    interval: 1m
+    input_series:
+      - series: 'tidemark_damaged_objects{instance="fires",cluster="c",repository="r"}'
+        values: 1x10
+      - series: 'tidemark_damaged_objects{instance="quiet",cluster="c",repository="r"}'
+        values: 0x10
+      - series: 'tidemark_damaged_objects{instance="quiet-repaired",cluster="c",repository="r"}'
+        values: 1x6 0x3
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkRepositoryDamaged",alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkRehearsalFailed
+    interval: 1m
+    input_series:
+      - series: 'tidemark_rehearsal_success{instance="fires",cluster="c",repository="r"}'
+        values: 0x20
+      - series: 'tidemark_rehearsal_success{instance="quiet",cluster="c",repository="r"}'
+        values: 1x20
+      - series: 'tidemark_rehearsal_success{instance="quiet-passed-again",cluster="c",repository="r"}'
+        values: 0x16 1x3
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkRehearsalFailed",alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkRehearsalOld
+    interval: 1m
+    input_series:
+      - series: 'tidemark_rehearsal_last_timestamp_seconds{instance="fires-scheduled",cluster="c",repository="r"}'
+        values: -200000x370
+      - series: 'tidemark_rehearsal_last_timestamp_seconds{instance="fires-by-hand",cluster="c",repository="r"}'
+        values: -4000000x370
+      - series: 'tidemark_rehearsal_last_timestamp_seconds{instance="quiet-scheduled",cluster="c",repository="r"}'
+        values: -50000x370
+      - series: 'tidemark_rehearsal_last_timestamp_seconds{instance="quiet-by-hand",cluster="c",repository="r"}'
+        values: -200000x370
+      - series: 'tidemark_job_expected_since_timestamp_seconds{instance="fires-scheduled",cluster="c",command="rehearse"}'
+        values: -100000x370
+      - series: 'tidemark_job_expected_since_timestamp_seconds{instance="quiet-scheduled",cluster="c",command="rehearse"}'
+        values: -100000x370
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkRehearsalOld",alertstate="firing"})
+        eval_time: 370m
+        exp_samples:
+          - { labels: '{instance="fires-scheduled"}', value: 1 }
+          - { labels: '{instance="fires-by-hand"}', value: 1 }

@@ -153,8 +153,11 @@ final class DeletedBucketTest {
         assertThat(cluster.run("info", options).output()).contains("to any moment from");
 
         System.out.println(cluster.run("verify", "--repository-as-of", before).said());
-assertThat(cluster.product().run("verify", "--repository-as-of", before, "--repair").exit()).isEqualTo(2);
-assertThat(cluster.recovered(cluster.restore("copy", options)))
+        assertThat(cluster.product()
+                        .run("verify", "--repository-as-of", before, "--repair")
+                        .exit())
+                .isEqualTo(2);
+        assertThat(cluster.recovered(cluster.restore("copy", options)))
                 .isEqualTo(ledger.last().state());
         assertThat(keys()).isEmpty();
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.repository;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -61,9 +62,10 @@ public final class VerifyCommand implements Verb {
             description = "Take damaged objects from the other repositories. Nothing is overwritten.")
     boolean repair;
 
-    @Mixin AsOfOption asOf = new AsOfOption();
+    @Mixin
+    AsOfOption asOf = new AsOfOption();
 
-@Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "One JSON object a repository and line.")
     boolean json;
 
     @Override
@@ -83,8 +85,11 @@ public final class VerifyCommand implements Verb {
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO);
         List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
-if (repair && context.asOf().isPresent()) { throw new UsageError("--repair does not go with --repository-as-of: an earlier state of a bucket can only be read"); }
-VerifyOperation operation = new VerifyOperation(context, context.cluster());
+        if (repair && context.asOf().isPresent()) {
+            throw new UsageError(
+                    "--repair does not go with --repository-as-of: an earlier state of a bucket can only be read");
+        }
+        VerifyOperation operation = new VerifyOperation(context, context.cluster());
         ProgressLine progress = new ProgressLine("verify", context.console(), context.clock(), context.cpu());
         List<Verified> all = progress.shownDuring(() -> operation.run(repositories, wish, progress));
         RuntimeException fault = VerifyOperation.fault(all);
