@@ -37,6 +37,7 @@ record TimelineReport(
                                         .map(lane -> Timeline.of(map, lane))
                                         .toList(),
                                 map.doubts(),
+                                map.damage(),
                                 map.rehearsals().last()));
     }
 
@@ -47,6 +48,7 @@ record TimelineReport(
             @Nullable Instant lastCommit,
             List<Timeline> timelines,
             List<String> doubts,
+            List<String> damage,
             @Nullable Rehearsal lastRehearsal) {}
 
     record Timeline(

@@ -44,6 +44,7 @@ final class TimelineText {
         map.lastCommit()
                 .ifPresent(commit -> lines.add("  last commit      " + TIME.format(commit) + ", "
                         + Amounts.time(Duration.between(commit, map.at()).abs()) + " ago"));
+        map.damage().forEach(damage -> lines.add("  DAMAGED          " + Printable.of(damage)));
         map.doubts().forEach(doubt -> lines.add("  not known        " + Printable.of(doubt)));
         for (Lane lane : map.lanes()) {
             lines.add("");

@@ -75,6 +75,9 @@ final class MapSection {
                     "class",
                     "doubt");
         }
+        map.damage()
+                .forEach(damage -> out.element(
+                        "p", "Damaged: " + damage + ". Take a backup, then run tidemark verify.", "class", "problem"));
         map.doubts().forEach(doubt -> out.element("p", doubt, "class", "doubt"));
         tables(map, commands);
     }

@@ -26,23 +26,26 @@ import org.jspecify.annotations.Nullable;
  * @param lanes one for each timeline: the oldest cluster first, and within it the lowest timeline
  * @param doubts messages about what could not be found out
  * @param abandoned the timelines that a person has abandoned
+ * @param damage one message for each of the first damaged objects. The lanes leave out what depends on them
  */
 public record RecoveryMap(
         Instant at,
         List<Lane> lanes,
         List<String> doubts,
         Map<SystemIdentifier, Set<TimelineId>> abandoned,
-        Rehearsals rehearsals) {
+        Rehearsals rehearsals,
+        List<String> damage) {
 
     /** Without abandoned timelines. */
     public RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
-        this(at, lanes, doubts, Map.of(), Rehearsals.NONE);
+        this(at, lanes, doubts, Map.of(), Rehearsals.NONE, List.of());
     }
 
     public RecoveryMap {
         abandoned = Map.copyOf(abandoned);
         lanes = List.copyOf(lanes);
         doubts = List.copyOf(doubts);
+        damage = List.copyOf(damage);
     }
 
     /**

@@ -30,6 +30,8 @@ import reactor.core.publisher.Mono;
 
 /** Reads the {@link RecoveryMap} of a repository from object names, backup headers, history files and facts about WAL. */
 public final class RecoveryMapReader {
+    private static final int MOST_DAMAGE = 10;
+
     private final Clock clock;
     private final long searched;
 
@@ -60,7 +62,7 @@ public final class RecoveryMapReader {
         List<Lane> lanes = new ArrayList<>();
         List<String> doubts = new ArrayList<>();
         for (Inventory system : read.getT1().systems()) {
-            system.damage().findings().forEach(finding -> doubts.add("whether more is damaged. This is: " + finding));
+
             WalSegmentSize size = system.segmentSize();
             List<Lane> own = KeyRotations.into(
                     size == null
@@ -80,7 +82,12 @@ public final class RecoveryMapReader {
                 // The lanes already show a missing history file or backup.
             }
         }
-        return new RecoveryMap(at, lanes, doubts, abandoned, Rehearsals.ifAllowed(repository.objects(), at));
+        List<String> damage = read.getT1().systems().stream()
+                .flatMap(system -> system.damage().findings().stream())
+                .limit(MOST_DAMAGE)
+                .map(Object::toString)
+                .toList();
+        return new RecoveryMap(at, lanes, doubts, abandoned, Rehearsals.ifAllowed(repository.objects(), at), damage);
     }
 
     /** Returns the timelines of a cluster that has no WAL that can be read. None of its backups can be restored. */

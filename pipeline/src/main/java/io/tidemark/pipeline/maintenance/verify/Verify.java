@@ -62,7 +62,11 @@ public final class Verify {
     private long bytes;
     private long left;
 
-    /** What a run needs of the process. */
+    /**
+     * What a run needs of the process.
+     *
+     * @param progress is told before each pass how many more bytes to expect
+     */
     public record Tools(Clock clock, Scheduler cpu, Progress progress) {}
 
     /** @param repository must not have a witness: this class records the damage itself */
@@ -169,7 +173,7 @@ public final class Verify {
 
     /** @param isComplete whether all that the backups need of the packs is known */
     private void verify(List<Unit> units, boolean isComplete, Predicate<String> needed) {
-        tools.progress().expect(bytes + units.stream().mapToLong(Unit::bytes).sum());
+        tools.progress().expect(units.stream().mapToLong(Unit::bytes).sum());
         left = units.stream().mapToLong(Unit::objects).sum();
         Instant until = request.until();
         try {

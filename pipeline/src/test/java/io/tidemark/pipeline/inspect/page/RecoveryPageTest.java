@@ -148,9 +148,20 @@ final class RecoveryPageTest {
                 "shop",
                 "s3",
                 "tidemark",
-                new RecoveryMap(map.at(), map.lanes(), List.of(), Map.of(), new Rehearsals(failed, null, map.at())),
+                new RecoveryMap(
+                        map.at(),
+                        map.lanes(),
+                        List.of(),
+                        Map.of(),
+                        new Rehearsals(failed, null, map.at()),
+                        List.of("a <i>pack is corrupt")),
                 null)));
 
-        assertThat(page).contains("Last rehearsal", "3 hours ago", "has failed: &lt;b&gt;broken");
+        assertThat(page)
+                .contains(
+                        "Last rehearsal",
+                        "3 hours ago",
+                        "has failed: &lt;b&gt;broken",
+                        "Damaged: a &lt;i&gt;pack is corrupt");
     }
 }

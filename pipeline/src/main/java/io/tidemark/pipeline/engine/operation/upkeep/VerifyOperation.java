@@ -74,9 +74,31 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
             List<VerifyReport> systems,
             @Nullable RuntimeException failure) {}
 
+    /** One progress for all repositories, each of which knows only its own size. */
+    private static final class Continued implements Progress {
+        private final Progress shown;
+        private long done;
+
+        Continued(Progress shown) {
+            this.shown = shown;
+        }
+
+        @Override
+        public void expect(long bytes) {
+            shown.expect(done + bytes);
+        }
+
+        @Override
+        public void advance(long bytes) {
+            done += bytes;
+            shown.advance(bytes);
+        }
+    }
+
     /** Goes on with the next repository if one fails. */
     public List<Verified> run(List<RepositorySettings> repositories, Wish wish, Progress progress) {
         List<Verified> all = new ArrayList<>();
+        Progress total = new Continued(progress);
         Instant end = wish.maxTime() == null ? null : context.clock().instant().plus(wish.maxTime());
         for (RepositorySettings settings : repositories) {
             Instant now = context.clock().instant();
@@ -84,7 +106,7 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
             Instant until = end == null
                     ? null
                     : now.plus(Duration.between(now, end).dividedBy(repositories.size() - all.size()));
-            all.add(run(settings, wish, until, progress));
+            all.add(run(settings, wish, until, total));
         }
         if (wish.backup() != null
                 && all.stream()
