@@ -8,11 +8,13 @@ import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.demo.Product;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,42 @@ final class FixedHistoriesTest {
             CommitLedger.Commit last = history.ledger().head();
             new Restores(history)
                     .copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
+        });
+    }
+
+    /** The commit that the first restore has left out is only in the {@code .partial} file of timeline 1. */
+    @Test
+    void timeOfACommitThatAnEarlierRestoreLeftOut_isNotRestoredWithoutIt() throws Exception {
+        histories.run(31, layout(Layout.Wal.PLAIN), history -> {
+            Writes.transaction(history, 5);
+            CommitLedger.Commit kept = history.ledger().head();
+            Writes.transaction(history, 5);
+            CommitLedger.Commit leftOut = history.ledger().head();
+            String last = Cluster.text(history.production().session(), "SELECT pg_walfile_name(pg_current_wal_lsn())");
+            history.production().crash();
+            Restores restores = new Restores(history);
+            restores.replace(
+                    delta(history, "--xid", leftOut.xid(), "--exclusive"),
+                    new Target(List.of(), List.of(kept), 1, promises -> true));
+            Writes.transaction(history, 5);
+            history.archiveEverything();
+
+            restores.copy(new Target(List.of("--time", leftOut.time().toString()), List.of(leftOut), 1, any -> false));
+            restores.copy(new Target(List.of("--time", kept.time().toString()), List.of(kept), 1, any -> true));
+
+            // These are the steps of the manual.
+            PostgresServer old = restores.beside("old", "--timeline", "1");
+            Programs.Outcome fetched = history.production()
+                    .cluster()
+                    .product()
+                    .in(old.dataDirectory())
+                    .run("archive-get", last + ".partial", "pg_wal/" + last);
+            assertThat(fetched.exit()).as(fetched.errors()).isZero();
+            old.start();
+            try (Connection session = old.connect()) {
+                Cluster.awaitPromotion(session);
+                assertThat(Contents.of(session)).isEqualTo(leftOut.contents());
+            }
         });
     }
 

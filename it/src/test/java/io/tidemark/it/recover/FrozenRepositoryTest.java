@@ -108,7 +108,7 @@ class FrozenRepositoryTest {
     @Test
     void foreignObject_isReportedByTidemark() throws IOException {
         try (SealingKeyset keyset = keyset()) {
-            StepVerifier.create(sealed(keyset).facts(ObjectName.of(Frozen.foreign())))
+            StepVerifier.create(sealed(keyset).exactly().facts(ObjectName.of(Frozen.foreign())))
                     .verifyError(ForeignObject.class);
         }
     }

@@ -91,6 +91,18 @@ public final class StoredSegments {
                 .concatWith(content(segment.next(size), size).onErrorComplete(ObjectMissing.class));
     }
 
+    /** Emits the contents of a segment's {@code .partial} files. Two servers may have archived different ones. */
+    public Flux<Flux<ByteBuf>> partials(WalSegmentName segment, WalSegmentSize size) {
+        return objects.names(ObjectNames.segment(system, segment).value() + ".")
+                .flatMapIterable(name -> ObjectNames.parse(name).stream().toList())
+                .filter(name -> name.kind() == CatalogName.Kind.PARTIAL || name.kind() == CatalogName.Kind.AS_FOUND)
+                .map(name -> name.kind() == CatalogName.Kind.PARTIAL
+                        ? objects.file(name.objectName(), size.bytes(), facts -> {})
+                        : form(name.objectName())
+                                .filter(form -> form.facts().json().has("partial"))
+                                .flatMapMany(form -> objects.encryptedSegments().decrypted(objects, List.of(form))));
+    }
+
     /** Both errors come before the first byte. */
     private static boolean mayBeElsewhere(Throwable error) {
         return error instanceof ObjectMissing || error instanceof ForeignObject;

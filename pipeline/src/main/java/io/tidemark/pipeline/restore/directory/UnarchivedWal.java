@@ -148,6 +148,12 @@ public final class UnarchivedWal implements KeysOfReplay.Unarchived {
         return reader.content(requireNonNull(segments.get(segment)), requireNonNull(files));
     }
 
+    /** Returns the content of a segment's {@code .partial} file; empty if there is none. */
+    public Optional<Flux<ByteBuf>> partial(WalSegmentName segment) {
+        return Optional.ofNullable(companions.get(new WalFileName.Partial(segment)))
+                .map(file -> reader.content(file, requireNonNull(files)));
+    }
+
     /** Returns the time of the last commit in these segments of a timeline. */
     public Optional<Instant> lastCommit(TimelineId timeline) {
         return Optional.ofNullable(lastCommits.get(timeline));

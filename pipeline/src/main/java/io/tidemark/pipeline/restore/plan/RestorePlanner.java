@@ -192,8 +192,10 @@ public final class RestorePlanner {
                         List.of(),
                         cluster.system().expiredWal())
                 .until();
-        choosing.presumed(chosen)
-                .ifPresent(new ParallelTimelines(source, cluster.system(), timelines, cluster.backups())::requireNone);
+        choosing.presumed(chosen).ifPresent(path -> {
+            new ParallelTimelines(source, cluster.system(), timelines, cluster.backups()).requireNone(path);
+            new LeftOutCommits(source, cluster.system(), timelines, aimed).requireNone(path);
+        });
         WalBranch branch;
         try {
             branch = new BranchChoice(source, aimed, cluster.system(), timelines, choice)
