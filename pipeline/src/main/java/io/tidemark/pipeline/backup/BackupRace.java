@@ -20,11 +20,6 @@ import reactor.core.publisher.Mono;
 final class BackupRace {
     /** After this time, a backup that started at the same moment has stored its intent. */
     private static final Duration AGAIN = Duration.ofMinutes(1);
-    /**
-     * After this time without a renewed intent, a backup counts as killed: a running one renews its intent every {@link
-     * Intents#RENEWAL}.
-     */
-    private static final Duration SILENCE = Duration.ofHours(1);
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -72,8 +67,8 @@ final class BackupRace {
                 return Mono.empty();
             }
             Instant now = clock.instant();
-            return RunningBackups.of(objects, system, now)
-                    .filter(other -> isRival(other, now) && counts.test(other))
+            return RunningBackups.alive(objects, system, now)
+                    .filter(other -> isRival(other.intent()) && counts.test(other.intent()))
                     .collectList()
                     .flatMap(others -> others.isEmpty() ? Mono.empty() : Mono.error(busy(others.get(0))));
         });
@@ -83,22 +78,18 @@ final class BackupRace {
      * An intent with our own claim comes from a process that was killed, because this process holds its lock now. Copies of
      * backups have no claim.
      */
-    private boolean isRival(Intent other, Instant now) {
+    private boolean isRival(Intent other) {
         return other.claim() != null
                 && !other.claim().equals(claim.id())
-                && !other.label().equals(label)
-                && countsUntil(other).isAfter(now);
+                && !other.label().equals(label);
     }
 
-    private static Instant countsUntil(Intent other) {
-        return other.deadline().minus(Intent.LIFETIME).plus(SILENCE);
-    }
-
-    private static Busy busy(Intent other) {
+    private static Busy busy(RunningBackups.SignOfLife sign) {
+        Intent other = sign.intent();
         return new Busy(
                 "another backup of this cluster is running: node " + other.node() + " takes " + other.label()
                         + " since " + other.started(),
-                "wait until it has ended. If it was killed, it counts as ended from " + countsUntil(other)
+                "wait until it has ended. If it was killed, it counts as ended from " + sign.until()
                         + " on; --force begins at once");
     }
 }

@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -158,9 +159,14 @@ public final class BackupRun implements AutoCloseable {
 
     /** Does the work. Where it fails or is cancelled, the repositories hear that this backup does not run any more. */
     <T> Mono<T> whileAnnounced(Mono<T> work) {
+        Flux<Void> heartbeats = Flux.interval(Intents.HEARTBEAT, parts.cpu())
+                .onBackpressureDrop()
+                .transform(inTurn(tick -> intents.heartbeat(), 1));
+        Mono<T> beating =
+                Mono.using(() -> heartbeats.onErrorComplete().subscribe(), timer -> work, Disposable::dispose);
         return Mono.usingWhen(
                 Mono.just(intents),
-                kept -> work,
+                kept -> beating,
                 kept -> Mono.empty(),
                 (kept, failure) -> kept.withdraw(),
                 Intents::withdraw);

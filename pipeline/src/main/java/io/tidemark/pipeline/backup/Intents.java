@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
+import io.tidemark.pipeline.catalog.expiry.RunningBackups;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
@@ -32,8 +33,19 @@ final class Intents {
     /** Age at which an intent is renewed, at the next pack or while the backup waits for WAL. */
     static final Duration RENEWAL = Duration.ofMinutes(30);
 
+    /** How often a running backup shows that its process lives. */
+    static final Duration HEARTBEAT = Duration.ofMinutes(2);
+
+    /** After this time without an intent, other nodes may begin a backup. One heartbeat may be lost, and clocks may differ by a minute. */
+    private static final Duration CLAIM = Duration.ofMinutes(6);
+
+    /** A backup that has stored nothing for this long may hang, so it stops claiming the cluster. */
+    private static final Duration STALLED = Duration.ofHours(1);
+
     /** How long a failed backup tries to tell the repositories that it has ended. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final int AT_ONCE = 8;
 
     private final TargetSet targets;
     private final SystemIdentifier system;
@@ -43,8 +55,11 @@ final class Intents {
     private final Clock clock;
     private final Compress compress;
     private final Scheduler cpu;
-    // Used by one thread at a time, because packs are stored one after the other.
+    // Guarded by this object, because heartbeats come from a timer.
     private @Nullable Intent last;
+    private boolean withdrawn;
+
+    // Used by one thread at a time, because packs are stored one after the other.
 
     private @Nullable BackupLabel parent;
     private List<BackupLabel> uses = List.of();
@@ -96,13 +111,45 @@ final class Intents {
             if (now.isBefore(renewal)) {
                 return race.requireFirst();
             }
-            return (last == null ? race.requireNobody() : Mono.<Void>empty())
+            return (isFirst() ? race.requireNobody() : Mono.<Void>empty())
                     .then(Mono.defer(() -> renewed(now)))
                     .then(Mono.defer(race::requireFirst));
         });
     }
 
-    private Mono<Void> renewed(Instant now) {
+    private synchronized boolean isFirst() {
+        return last == null;
+    }
+
+    /**
+     * Repeats the last intent, so that its claim does not lapse. Its deadline stays: only progress moves the time at which others may delete
+     * what this backup has stored. Errors are ignored, because the next pack meets them too.
+     */
+    Mono<Void> heartbeat() {
+        return Mono.defer(this::repeated);
+    }
+
+    private synchronized Mono<Void> repeated() {
+        Instant now = clock.instant();
+        Intent said = last;
+        if (said == null
+                || withdrawn
+                || said.deadline().minus(Intent.LIFETIME).plus(STALLED).isBefore(now)) {
+            return Mono.empty();
+        }
+        Intent again = said.renewed(said.deadline());
+        last = again;
+        return Flux.fromIterable(targets.remaining())
+                .flatMap(
+                        target -> target.objects()
+                                .put(name(again), body(again, now))
+                                .timeout(HEARTBEAT.dividedBy(2), cpu)
+                                .onErrorComplete(),
+                        AT_ONCE)
+                .then();
+    }
+
+    private synchronized Mono<Void> renewed(Instant now) {
         renewal = now.plus(RENEWAL);
         Intent next = next(last == null ? 1 : last.number() + 1, last == null ? now : last.started(), now);
         last = next;
@@ -115,13 +162,11 @@ final class Intents {
      */
     Mono<Void> withdraw() {
         return Mono.defer(() -> {
-            Intent said = last;
-            if (said == null) {
+            Instant now = clock.instant();
+            Intent end = ending(now);
+            if (end == null) {
                 return Mono.empty();
             }
-            Instant now = clock.instant();
-            Intent end = said.renewed(now);
-            last = end;
             return Flux.fromIterable(targets.remaining())
                     .transform(inTurn(target -> target.objects()
                             .put(name(end), body(end, now))
@@ -131,6 +176,12 @@ final class Intents {
                     .timeout(PATIENCE, cpu)
                     .onErrorComplete();
         });
+    }
+
+    private synchronized @Nullable Intent ending(Instant now) {
+        withdrawn = true;
+        last = last == null ? null : last.renewed(now);
+        return last;
     }
 
     private Intent next(int number, Instant started, Instant now) {
@@ -155,7 +206,8 @@ final class Intents {
                 ByteBuffer.wrap(intent.write()),
                 digest -> Facts.of("intent", digest, now, tool)
                         .with("label", intent.label().value())
-                        .with("number", intent.number()),
+                        .with("number", intent.number())
+                        .with(RunningBackups.CLAIM_SECONDS, CLAIM.toSeconds()),
                 compress);
     }
 }

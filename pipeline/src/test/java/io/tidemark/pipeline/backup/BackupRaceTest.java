@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,18 +8,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.pipeline.backup.BackupParts.Claim;
 import io.tidemark.pipeline.backup.BackupParts.Rivals;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.expiry.RunningBackups;
+import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.Busy;
+import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.testing.MemoryStore;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Scheduler;
@@ -44,8 +54,11 @@ final class BackupRaceTest {
     }
 
     private Intents backup(int label, String host, Duration later, Rivals rivals) {
+        return backup(label, host, Clock.fixed(NIGHT.plus(later), ZoneOffset.UTC), rivals);
+    }
+
+    private Intents backup(int label, String host, Clock clock, Rivals rivals) {
         BackupTarget target = shelf.target(Requirement.REQUIRED);
-        Clock clock = Clock.fixed(NIGHT.plus(later), ZoneOffset.UTC);
         BackupLabel own = BackupLabel.of(NIGHT, label);
         return new Intents(
                 new TargetSet(List.of(target), cpu, EventLog.silent()),
@@ -101,11 +114,72 @@ final class BackupRaceTest {
     }
 
     @Test
-    void backupKilledOnThisHost_delaysNobody_andOnAnotherHostItCountsForAnHour() {
+    void backupKilledOnThisHost_delaysNobody_andOnAnotherHostItCountsForMinutes() {
         keep(backup(1, "db1", Duration.ZERO));
 
         assertThatCode(() -> keep(backup(2, "db1", Duration.ofMinutes(1)))).doesNotThrowAnyException();
-        assertThatCode(() -> keep(backup(3, "db2", Duration.ofMinutes(62)))).doesNotThrowAnyException();
+        assertThatCode(() -> keep(backup(3, "db2", Duration.ofMinutes(8)))).doesNotThrowAnyException();
+        assertThat(running(Duration.ofHours(5)))
+                .as("their packs stay protected")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void heartbeats_keepTheClaim_butNotTheDeadline_andEndIfNothingIsStored() {
+        AtomicReference<Instant> now = new AtomicReference<>(NIGHT);
+        Clock clock = new Clock() {
+            @Override
+            public Instant instant() {
+                return now.get();
+            }
+
+            @Override
+            public ZoneId getZone() {
+                return ZoneOffset.UTC;
+            }
+
+            @Override
+            public Clock withZone(ZoneId zone) {
+                return this;
+            }
+        };
+        Intents slow = backup(1, "db1", clock, Rivals.RESPECTED);
+        keep(slow);
+
+        now.set(NIGHT.plus(Duration.ofMinutes(58)));
+        slow.heartbeat().block();
+        assertRefused(backup(2, "db2", Duration.ofMinutes(63)));
+        assertThat(running(Intent.LIFETIME)).isZero();
+
+        now.set(NIGHT.plus(Duration.ofMinutes(62)));
+        slow.heartbeat().block();
+        assertThatCode(() -> keep(backup(2, "db2", Duration.ofMinutes(65)))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void backupThatWasSilentWhileALaterOneRan_countsAsKilled() {
+        keep(backup(1, "db1", Duration.ZERO));
+        awaitDone(shelf.objects()
+                .put(ObjectNames.manifest(Shelf.SYSTEM, BackupLabel.of(NIGHT.plusSeconds(30), 2)), body(new byte[1])));
+
+        assertThatCode(() -> keep(backup(3, "db2", Duration.ofMinutes(1)))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void backupOfAVersionWithoutHeartbeats_countsForAnHour() {
+        BackupLabel label = BackupLabel.of(NIGHT, 1);
+        Intent older = new Intent(
+                        label, 1, BackupKind.FULL, null, new Node("db1"), NIGHT, NIGHT.plus(Intent.LIFETIME), null)
+                .claimedBy("lock-of-db1");
+        awaitDone(shelf.objects().put(ObjectNames.intent(Shelf.SYSTEM, label, 1), body(older.write())));
+
+        assertRefused(backup(2, "db2", Duration.ofMinutes(40)));
+        assertThatCode(() -> keep(backup(2, "db2", Duration.ofMinutes(61)))).doesNotThrowAnyException();
+    }
+
+    private SealedBody body(byte[] content) {
+        return SealedBody.ofBytes(
+                ByteBuffer.wrap(content), digest -> Facts.of("intent", digest, NIGHT, "older"), new Compress(1, cpu));
     }
 
     @Test

@@ -2,18 +2,23 @@ package io.tidemark.pipeline.catalog.expiry;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -24,6 +29,19 @@ public final class RunningBackups {
 
     private final TreeMap<BackupLabel, Integer> intents = new TreeMap<>();
     private final Set<BackupLabel> ended = new HashSet<>();
+
+    /** The field in an intent's metadata that says for how many seconds after it was written its claim holds. */
+    public static final String CLAIM_SECONDS = "claimSeconds";
+
+    /** Versions that do not write {@link #CLAIM_SECONDS} renew their intents only every half hour. */
+    private static final Duration OLDER_CLAIMS = Duration.ofHours(1);
+
+    /**
+     * The last intent of a backup, as a sign of life.
+     *
+     * @param until when the backup counts as killed, unless it stores another intent. That lets other backups begin, and deletes nothing.
+     */
+    public record SignOfLife(Intent intent, Instant written, Instant until) {}
 
     private RunningBackups() {}
 
@@ -36,7 +54,24 @@ public final class RunningBackups {
                 .collect(RunningBackups::new, RunningBackups::add)
                 .flatMapIterable(found -> found.unfinished(system))
                 .flatMapSequential(name -> read(objects, name), AT_ONCE, 1)
+                .map(SignOfLife::intent)
                 .filter(intent -> intent.deadline().isAfter(now));
+    }
+
+    /**
+     * Does the same without the backups that seem to be killed: they have been silent for too long, or since before a backup began that has
+     * ended.
+     */
+    public static Flux<SignOfLife> alive(SealedObjects objects, SystemIdentifier system, Instant now) {
+        return objects.names(ObjectNames.backupPrefix(system))
+                .collect(RunningBackups::new, RunningBackups::add)
+                .flatMapMany(found -> Flux.fromIterable(found.unfinished(system))
+                        .flatMapSequential(name -> read(objects, name), AT_ONCE, 1)
+                        .filter(sign -> sign.intent().deadline().isAfter(now)
+                                && sign.until().isAfter(now))
+                        .filter(sign -> found.ended.stream()
+                                .noneMatch(later -> later.time().isAfter(sign.written())
+                                        && !later.time().isAfter(now))));
     }
 
     private void add(ObjectName name) {
@@ -55,15 +90,31 @@ public final class RunningBackups {
                 .toList();
     }
 
-    private static Mono<Intent> read(SealedObjects objects, ObjectName name) {
-        return objects.smallFile(name, MAX_INTENT, facts -> {})
-                .map(content -> {
-                    byte[] bytes = new byte[content.remaining()];
-                    content.get(bytes);
-                    return Intent.read(bytes);
+    private static Mono<SignOfLife> read(SealedObjects objects, ObjectName name) {
+        return Mono.defer(() -> {
+                    AtomicReference<Facts> facts = new AtomicReference<>();
+                    return objects.smallFile(name, MAX_INTENT, facts::set).map(content -> {
+                        byte[] bytes = new byte[content.remaining()];
+                        content.get(bytes);
+                        return sign(Intent.read(bytes), Objects.requireNonNull(facts.get()));
+                    });
                 })
                 .onErrorResume(IllegalArgumentException.class, unreadable -> Mono.empty())
                 .onErrorResume(RunningBackups::isOneObjects, unreadable -> Mono.empty());
+    }
+
+    private static SignOfLife sign(Intent intent, Facts facts) {
+        Instant renewed = intent.deadline().minus(Intent.LIFETIME);
+        long seconds = facts.whole(CLAIM_SECONDS).orElse(0);
+        Instant written = seconds <= 0
+                ? renewed
+                : facts.text("written").map(UtcTime::parse).orElse(renewed);
+        return new SignOfLife(
+                intent,
+                written,
+                seconds <= 0
+                        ? renewed.plus(OLDER_CLAIMS)
+                        : written.plusSeconds(Math.min(seconds, OLDER_CLAIMS.toSeconds())));
     }
 
     private static boolean isOneObjects(Throwable error) {

@@ -96,9 +96,10 @@ final class SlotBackup {
     private Optional<String> elsewhere(Repository repository, Slot slot, String own) {
         return awaitOptional(Systems.of(repository.store())
                 .transform(inTurn(
-                        system -> RunningBackups.of(
+                        system -> RunningBackups.alive(
                                 repository.objects(), system, context.clock().instant()),
                         1))
+                .map(RunningBackups.SignOfLife::intent)
                 .filter(intent -> slot.name().equals(intent.slot()))
                 .map(intent -> intent.node().toString())
                 .filter(node -> !own.isEmpty() && !node.equals(own))
