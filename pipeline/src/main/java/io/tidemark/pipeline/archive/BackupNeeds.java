@@ -77,6 +77,6 @@ final class BackupNeeds {
         }
         return header.origin() == BackupOrigin.STOPPED
                 ? !segment.end(size).isAfter(header.redo())
-                : segment.start(size).isBefore(header.stop().lsn());
+                : segment.start(size).isBefore(header.archivedUntil());
     }
 }

@@ -122,8 +122,8 @@ final class Intents {
     }
 
     /**
-     * Repeats the last intent, so that its claim does not lapse. Its deadline stays: only progress moves the time at which others may delete
-     * what this backup has stored. Errors are ignored, because the next pack meets them too.
+     * Repeats the last intent, so that its claim does not lapse. Its deadline stays: only progress moves the time at which others may
+     * delete what this backup has stored. Errors are ignored, because the next pack meets them too.
      */
     Mono<Void> heartbeat() {
         return Mono.defer(this::repeated);

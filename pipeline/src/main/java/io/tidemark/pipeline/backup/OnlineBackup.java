@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.online.ConnectedSession;
 import io.tidemark.pipeline.backup.online.FilePieces;
+import io.tidemark.pipeline.backup.online.LastWalOfStandby;
 import io.tidemark.pipeline.backup.online.OnlineFinalCheck;
 import io.tidemark.pipeline.backup.online.OnlineKeys;
 import io.tidemark.pipeline.backup.online.OnlineReading;
@@ -26,6 +27,7 @@ import io.tidemark.pipeline.backup.wal.WalOwnership;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
@@ -212,6 +214,7 @@ public final class OnlineBackup {
         private final ServerManifest manifest;
         private final OnlineReading reading;
         private final ServerPieces pieces;
+        private final LastWalOfStandby lastWal;
 
         CurrentBackup(ServerSession session, Site site, BackupResult.Reading way) {
             this.session = session;
@@ -226,6 +229,7 @@ public final class OnlineBackup {
             this.manifest = new ServerManifest(parts.settings(), parts.random());
             this.reading = new OnlineReading(server, run.slots(), parts.clock(), manifest);
             Path files = site.dataDirectory();
+            this.lastWal = new LastWalOfStandby(parts, session, keys.seen(), files);
             this.pieces = way.way() == BackupResult.Way.FILES && files != null
                     ? new FilePieces(parts, run, session, reading, manifest, node, files, online.checkpoint())
                     : new StreamedPieces(parts, run.label(), session, reading, this::command);
@@ -251,17 +255,20 @@ public final class OnlineBackup {
                     .then(Mono.defer(() -> timeline.putHistory(run.targets())))
                     .then(Mono.defer(() -> keys.before(run.targets())))
                     .then(Mono.defer(session::now))
-                    .flatMap(startTime -> run.store(server.currentCluster(), pieces.pieces())
+                    .flatMap(startTime -> run.store(
+                                    server.currentCluster(),
+                                    pieces.pieces().concatWith(Flux.defer(() -> lastWal.pieces(reading, run))))
                             .then(Mono.defer(keys::after))
                             .then(Mono.defer(session::now))
                             .map(stopTime -> check(startTime, stopTime)))
-                    .flatMap(check -> walArrived().then(Mono.defer(() -> run.publish(check, warnings(), way, began))))
+                    .flatMap(check -> walArrived(check.header())
+                            .then(Mono.defer(() -> run.publish(check, warnings(), way, began))))
                     .doOnNext(result -> pieces.requireFoundHereToo()));
         }
 
         private OnlineFinalCheck check(Instant startTime, Instant stopTime) {
             return new OnlineFinalCheck(
-                    OnlineFinalCheck.header(server, run.label(), node, reading, startTime, stopTime),
+                    lastWal.into(OnlineFinalCheck.header(server, run.label(), node, reading, startTime, stopTime)),
                     reading,
                     manifest,
                     keys.seen());
@@ -270,7 +277,14 @@ public final class OnlineBackup {
         /**
          * Waits for the WAL between the backup's start and stop. Leaves out optional repositories that do not get it in time.
          */
-        private Mono<Void> walArrived() {
+        private Mono<Void> walArrived(Header header) {
+            WalSegmentName first = reading.wal().first();
+            WalSegmentName own = header.ownWal();
+            if (first.equals(own)) {
+                return Mono.empty();
+            }
+            WalArrival.Span span =
+                    own == null ? reading.wal() : new WalArrival.Span(first, own.previous(server.segmentSize()));
             WalArrival arrival = new WalArrival(
                     server.system(),
                     server.segmentSize(),
@@ -279,7 +293,7 @@ public final class OnlineBackup {
                     parts.cpu(),
                     parts.events());
             TargetSet targets = run.targets();
-            return arrival.await(targets.remaining(), reading.wal(), session::archiver, run.keepIntent())
+            return arrival.await(targets.remaining(), span, session::archiver, run.keepIntent())
                     .doOnNext(late -> late.forEach(target ->
                             targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))))
                     .then(Mono.defer(this::requireOwnWal))

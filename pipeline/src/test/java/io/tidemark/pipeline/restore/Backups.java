@@ -77,7 +77,8 @@ public final class Backups {
                 header.backupLabel(),
                 header.tablespaceMap(),
                 mode,
-                libraries);
+                libraries,
+                null);
     }
 
     public static Header withLibraries(Header header, String libraries) {

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.backup.online;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -19,6 +21,7 @@ import io.tidemark.pipeline.tde.TdeSource;
 import io.tidemark.pipeline.wal.KnownPostgres;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Objects;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -147,10 +150,30 @@ public record ConnectedSession(
     }
 
     @Override
+    public Mono<Lsn> replayed() {
+        return sql.query("select pg_last_wal_replay_lsn()")
+                .mapNotNull(result -> result.single().text(0))
+                .map(Lsn::parse);
+    }
+
+    @Override
+    public Mono<byte[]> wal(WalSegmentName segment, long offset, int length) {
+        // Asking first keeps an error out of the server's log.
+        return sql.query(
+                        "select has_function_privilege('pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)', 'execute')")
+                .filter(may -> "t".equals(may.single().text(0)))
+                .flatMap(may -> sql.query("select encode(pg_read_binary_file('pg_wal/" + segment + "', " + offset + ", "
+                        + length + ", true), 'hex')"))
+                .mapNotNull(result -> result.single().text(0))
+                .map(HexFormat.of()::parseHex);
+    }
+
+    @Override
     public Mono<String> archiver() {
         return server.origin() == BackupOrigin.STANDBY
-                ? Mono.just("its primary archives it, and only when the segment is full: select pg_switch_wal() there"
-                        + " if it is idle")
+                ? Mono.just(
+                        "its primary archives it, and only when the segment is full: select pg_switch_wal() there"
+                                + " if it is idle. A backup that may read the standby's pg_wal does not wait for the last segment")
                 : ArchiverState.read(sql).map(ArchiverState::words);
     }
 }

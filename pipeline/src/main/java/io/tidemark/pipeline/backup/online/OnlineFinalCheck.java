@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.pack.EntrySort;
 import io.tidemark.pipeline.backup.pack.FinalCheck;
 import io.tidemark.pipeline.backup.pack.SortedEntry;
@@ -90,7 +91,8 @@ public final class OnlineFinalCheck implements FinalCheck {
                 backupLabel,
                 reading.headerFiles().tablespaceMap(),
                 server.directoryMode(),
-                server.libraries());
+                server.libraries(),
+                null);
     }
 
     /** Parses an LSN. Up to PostgreSQL 18 the lower half has no leading zeros; since then it has. */
@@ -138,7 +140,7 @@ public final class OnlineFinalCheck implements FinalCheck {
 
     @Override
     public void require(ManifestLine.Entry entry, Evidence evidence) throws IOException {
-        if (entry instanceof StoredFile && !entry.path().equals(ServerManifest.PATH)) {
+        if (entry instanceof StoredFile && !entry.path().equals(ServerManifest.PATH) && !isOwnWal(entry.path())) {
             SortedEntry next = nextOfManifest().orElse(null);
             if (next == null || !next.path().equals(entry.path())) {
                 throw new IntegrityFailed("the server sent "
@@ -148,6 +150,11 @@ public final class OnlineFinalCheck implements FinalCheck {
             }
             requireEqual(entry.path(), evidence, next.evidence());
         }
+    }
+
+    private boolean isOwnWal(FilePath path) {
+        WalSegmentName own = header.ownWal();
+        return own != null && path.equals(LastWalOfStandby.pathOf(own));
     }
 
     @Override

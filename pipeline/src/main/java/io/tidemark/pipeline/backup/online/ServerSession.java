@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.backup.online;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.postgres.BaseBackupCommand;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
@@ -42,6 +44,16 @@ public interface ServerSession {
 
     /** Returns access to pg_tde's key files over this session. */
     TdeSource tde();
+
+    /** Returns the end of the last record that a standby has replayed; empty if that is not known. */
+    default Mono<Lsn> replayed() {
+        return Mono.empty();
+    }
+
+    /** Returns bytes of a segment as they are in the server's {@code pg_wal}; empty if it is gone, or the role may not read it. */
+    default Mono<byte[]> wal(WalSegmentName segment, long offset, int length) {
+        return Mono.empty();
+    }
 
     /** Returns in a few words why WAL may not arrive. */
     Mono<String> archiver();

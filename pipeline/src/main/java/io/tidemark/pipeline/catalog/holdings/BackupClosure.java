@@ -108,7 +108,7 @@ public final class BackupClosure {
     private List<String> missingWal(Header header) {
         WalSegmentSize size = header.cluster().segmentSize();
         WalSegmentName last =
-                WalSegmentName.of(header.timeline(), header.stop().lsn().plus(-1), size);
+                WalSegmentName.of(header.timeline(), header.archivedUntil().plus(-1), size);
         List<String> missing = new ArrayList<>();
         StoredWal there = new StoredWal();
         Set<String> listed = new HashSet<>();

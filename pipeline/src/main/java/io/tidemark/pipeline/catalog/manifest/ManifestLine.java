@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.manifest;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
@@ -50,6 +51,8 @@ public sealed interface ManifestLine {
      * @param tablespaceMap content of PostgreSQL's file tablespace_map; null if the server gave none
      * @param directoryMode permissions of the data directory
      * @param libraries the setting {@code shared_preload_libraries}; null if it was empty or no server was running
+     * @param lastRecord where the record begins that ends at {@code stop}, if a standby's backup has its last segment as a file; otherwise
+     *     null
      */
     record Header(
             BackupLabel label,
@@ -65,9 +68,14 @@ public sealed interface ManifestLine {
             @Nullable String backupLabel,
             @Nullable String tablespaceMap,
             FileMode directoryMode,
-            @Nullable String libraries)
+            @Nullable String libraries,
+            @Nullable Lsn lastRecord)
             implements ManifestLine {
         public Header {
+            if (lastRecord != null && (lastRecord.isBefore(redo) || !lastRecord.isBefore(stop.lsn()))) {
+                throw new IllegalArgumentException(
+                        "the last record of backup " + label + ", at " + lastRecord + ", is not in its WAL");
+            }
             if (backup == BackupKind.ABANDONED || (backup == BackupKind.INCREMENTAL) != (parent != null)) {
                 throw new IllegalArgumentException("backup " + label + " of kind " + backup + " with parent " + parent);
             }
@@ -106,6 +114,7 @@ public sealed interface ManifestLine {
                     backupLabel,
                     tablespaceMap,
                     directoryMode,
+                    null,
                     null);
         }
 
@@ -125,7 +134,41 @@ public sealed interface ManifestLine {
                     backupLabel,
                     tablespaceMap,
                     directoryMode,
-                    libraries);
+                    libraries,
+                    lastRecord);
+        }
+
+        /** Returns the same backup with a later end, whose segment is among its files. */
+        public Header withOwnWalUntil(Lsn record, Lsn end) {
+            return new Header(
+                    label,
+                    backup,
+                    parent,
+                    cluster,
+                    node,
+                    origin,
+                    timeline,
+                    redo,
+                    start,
+                    new WalPoint(end, stop.time()),
+                    backupLabel,
+                    tablespaceMap,
+                    directoryMode,
+                    libraries,
+                    record);
+        }
+
+        /** Returns the segment that a standby's backup has in {@code pg_wal}, up to its end; null for other backups. */
+        public @Nullable WalSegmentName ownWal() {
+            return lastRecord == null
+                    ? null
+                    : WalSegmentName.of(timeline, stop.lsn().plus(-1), cluster.segmentSize());
+        }
+
+        /** Returns up to where the backup of a running server needs archived WAL. It may be before {@link #redo}: then it needs none. */
+        public Lsn archivedUntil() {
+            WalSegmentName own = ownWal();
+            return own == null ? stop.lsn() : own.start(cluster.segmentSize());
         }
 
         @Override

@@ -54,7 +54,8 @@ final class ManifestLineReader {
                 fields.textOrNull("backupLabel"),
                 fields.textOrNull("tablespaceMap"),
                 fields.parsed("directoryMode", FileMode::parse),
-                fields.has("libraries") ? fields.textOrNull("libraries") : null);
+                fields.has("libraries") ? fields.textOrNull("libraries") : null,
+                fields.has("lastRecord") ? fields.parsed("lastRecord", Lsn::parse) : null);
     }
 
     private static ManifestLine abandoned(JsonFields fields) {

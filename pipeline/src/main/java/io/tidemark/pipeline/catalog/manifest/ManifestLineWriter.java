@@ -59,6 +59,9 @@ public final class ManifestLineWriter {
         if (header.libraries() != null) {
             out.name("libraries").value(header.libraries());
         }
+        if (header.lastRecord() != null) {
+            out.name("lastRecord").value(header.lastRecord().toString());
+        }
     }
 
     private static void cluster(JsonWriter out, ClusterFacts cluster) throws IOException {

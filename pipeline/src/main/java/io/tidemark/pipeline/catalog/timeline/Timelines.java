@@ -109,8 +109,7 @@ public final class Timelines {
 
     /** Whether the path has all WAL that a backup needs itself. The backup of a stopped directory contains that WAL. */
     public boolean isWhole(Header backup, TimelinePath path) {
-        return backup.origin() == BackupOrigin.STOPPED
-                || replays(backup, path, backup.stop().lsn());
+        return backup.origin() == BackupOrigin.STOPPED || replays(backup, path, backup.archivedUntil());
     }
 
     /**

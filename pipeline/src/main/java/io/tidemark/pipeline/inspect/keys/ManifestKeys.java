@@ -118,20 +118,22 @@ final class ManifestKeys {
             return Optional.empty();
         }
         WalSegmentSize size = found.cluster().segmentSize();
-        boolean stopped = found.origin() == BackupOrigin.STOPPED;
+        boolean inside = found.origin() == BackupOrigin.STOPPED
+                || (found.ownWal() != null && !found.redo().isBefore(found.archivedUntil()));
         return Optional.of(new Backup(
                 found.label(),
                 found.node(),
                 found.timeline(),
                 found.redo(),
                 found.stop().lsn(),
-                stopped ? null : WalSegmentName.of(found.timeline(), found.redo(), size),
-                stopped
+                inside ? null : WalSegmentName.of(found.timeline(), found.redo(), size),
+                inside
                         ? null
-                        : WalSegmentName.of(found.timeline(), found.stop().lsn().plus(-1), size),
+                        : WalSegmentName.of(
+                                found.timeline(), found.archivedUntil().plus(-1), size),
                 captures.stream().map(ManifestLine.Capture::capture).toList(),
                 principals(),
-                needs(stopped),
+                needs(found.origin() == BackupOrigin.STOPPED || found.ownWal() != null),
                 depth == Depth.FILES ? opened : -1,
                 depth == Depth.FILES ? asFound : -1));
     }

@@ -113,7 +113,7 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
     private Optional<LogSpan> ownWal(Header backup, WalSegmentSize size) {
         WalSegmentName first = WalSegmentName.of(backup.timeline(), backup.redo(), size);
         WalSegmentName last =
-                WalSegmentName.of(backup.timeline(), backup.stop().lsn().plus(-1), size);
+                WalSegmentName.of(backup.timeline(), backup.archivedUntil().plus(-1), size);
         while (first.compareTo(last) <= 0 && isOnALaterTimeline(last)) {
             last = last.previous(size);
         }

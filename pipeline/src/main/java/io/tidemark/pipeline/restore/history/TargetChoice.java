@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -237,7 +238,23 @@ public final class TargetChoice {
         return backups.stream()
                 .filter(backup -> path.contains(backup))
                 .filter(this::endsBeforeTarget)
-                .max(Comparator.comparing((Header backup) -> backup.start().lsn()));
+                .max(Comparator.comparing((Header backup) -> beyondTheArchive(backup, path))
+                        .thenComparing(backup -> backup.start().lsn()));
+    }
+
+    /**
+     * Returns the end of a standby's backup that has later commits than the archive; {@link Lsn#INVALID} for other backups. It may have
+     * begun at the same checkpoint as another backup, or at an earlier one, and still only this backup reaches the newest moment.
+     */
+    private Lsn beyondTheArchive(Header backup, TimelinePath path) {
+        RecoveryTarget.Kind kind = request.target().kind();
+        if (backup.ownWal() == null || (kind != RecoveryTarget.Kind.LATEST && kind != RecoveryTarget.Kind.IMMEDIATE)) {
+            return Lsn.INVALID;
+        }
+        WalReach wal = timelines.reach(path, backup.redo());
+        return wal.gaps().isEmpty() && wal.end(timelines.size()).equals(backup.archivedUntil())
+                ? backup.stop().lsn()
+                : Lsn.INVALID;
     }
 
     private boolean endsBeforeTarget(Header backup) {

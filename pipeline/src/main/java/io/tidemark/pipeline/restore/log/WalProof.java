@@ -49,7 +49,8 @@ public final class WalProof {
      */
     public Lsn end() {
         Lsn archived = wal.end(size);
-        return isStopped() && archived.isBefore(backup.stop().lsn())
+        return (isStopped() || endsInOwnSegment())
+                        && archived.isBefore(backup.stop().lsn())
                 ? backup.stop().lsn()
                 : archived;
     }
@@ -86,7 +87,7 @@ public final class WalProof {
     }
 
     private boolean gapsMatter(LastTransaction.@Nullable End last) {
-        if (isStopped() && wal.through() == null) {
+        if ((isStopped() && wal.through() == null) || endsInOwnSegment()) {
             // The first segment is missing, and later ones are there. archive-get then reports an error, and recovery
             // cannot begin.
             return true;
@@ -184,7 +185,8 @@ public final class WalProof {
             }
             case TIME -> {
                 Instant time = ((RecoveryTarget.Time) request.target()).time();
-                if (completeUntil == null) {
+                // A standby may lag, so the time at which its backup ended does not say which commits its WAL has.
+                if (completeUntil == null || endsInOwnSegment()) {
                     yield none;
                 }
                 yield time.isAfter(completeUntil)
@@ -207,6 +209,11 @@ public final class WalProof {
         return "another server was promoted from there: follow it with " + options
                 + ", or restore all that the old one had: --latest --timeline "
                 + path.timeline().number();
+    }
+
+    /** Returns whether the archive reaches the last segment of a standby's backup, and only the backup has that segment. */
+    private boolean endsInOwnSegment() {
+        return backup.ownWal() != null && wal.end(size).equals(backup.archivedUntil());
     }
 
     private boolean isStopped() {

@@ -225,11 +225,11 @@ public final class PlanCompletion {
         return start;
     }
 
-    /** Checks the WAL that the backup of a stopped directory needs to start: it must lie in the backup or in the repository. */
+    /** Checks the WAL that a backup with WAL of its own needs to start: it must lie in the backup or in the repository. */
     private static void requireOwnWal(Draft draft, ManifestSurvey survey) {
         Header backup = draft.backup();
         WalSegmentSize size = backup.cluster().segmentSize();
-        if (backup.origin() != BackupOrigin.STOPPED) {
+        if (backup.origin() != BackupOrigin.STOPPED && backup.ownWal() == null) {
             return;
         }
         for (Lsn at = draft.walEnd(); at.isBefore(backup.stop().lsn()); at = at.plus(size.bytes())) {

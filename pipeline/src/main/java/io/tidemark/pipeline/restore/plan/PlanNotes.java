@@ -34,6 +34,10 @@ final class PlanNotes {
         if (!leftOut.isEmpty()) {
             notes.add("not restored: " + String.join(", ", leftOut));
         }
+        if (backup.ownWal() != null && draft.walEnd().isBefore(backup.stop().lsn())) {
+            notes.add("segment " + backup.ownWal()
+                    + " is not archived yet: recovery takes it from the backup, as far as the standby had replayed it");
+        }
         if (backup.origin() == BackupOrigin.STOPPED) {
             notes.add(
                     "the backup is of a stopped directory and has no backup_label: PostgreSQL starts from pg_control's checkpoint "

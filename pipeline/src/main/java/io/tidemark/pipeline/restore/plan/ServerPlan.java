@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Collects how the restored server is configured, and what the user should know before the restore begins. One use.
  */
 final class ServerPlan {
+
     private final RestoreRequest request;
     private final Draft draft;
     private final Contents contents;
@@ -132,7 +133,7 @@ final class ServerPlan {
                 .replacing(request)
                 .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
         settings.addAll(RecoverySettings.of(
-                aimed,
+                toLastRecord(aimed),
                 draft.path().timeline(),
                 restoreCommand.text(
                         repositories, draft.archivedThrough(), draft.branch().chosen())));
@@ -153,8 +154,23 @@ final class ServerPlan {
      * was reached, not even {@code immediate}.
      */
     private boolean isEndOfOwnWal() {
+        Lsn last = draft.backup().lastRecord();
         return request.target().kind() == RecoveryTarget.Kind.IMMEDIATE
-                && draft.wal().through() == null;
+                && draft.wal().through() == null
+                && (last == null || last.equals(draft.backup().redo()));
+    }
+
+    /**
+     * A standby's backup with its own WAL may end after PostgreSQL calls it consistent. And PostgreSQL may notice the target {@code immediate}
+     * only at the next record, which the backup does not have. Source: PostgreSQL 17, {@code recoveryStopsAfter} (xlogrecovery.c).
+     */
+    private RestoreRequest toLastRecord(RestoreRequest aimed) {
+        Lsn last = draft.backup().lastRecord();
+        return aimed.target().kind() != RecoveryTarget.Kind.IMMEDIATE
+                        || last == null
+                        || last.equals(draft.backup().redo())
+                ? aimed
+                : aimed.withInclusion(RestoreRequest.Inclusion.INCLUSIVE).withTarget(new RecoveryTarget.Position(last));
     }
 
     /**
