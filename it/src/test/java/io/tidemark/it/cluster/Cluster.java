@@ -201,6 +201,11 @@ public final class Cluster implements AutoCloseable {
         return product;
     }
 
+    /** Runs other programs with the account and the variables of this cluster's commands. */
+    public Programs programs() {
+        return programs;
+    }
+
     /** Returns the file of the last archived segment. */
     public Path lastSegment(String repository) throws IOException {
         try (Stream<Path> files = Files.walk(repository(repository))) {

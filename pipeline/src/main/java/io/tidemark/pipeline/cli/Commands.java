@@ -23,6 +23,7 @@ import io.tidemark.pipeline.cli.repository.InitCommand;
 import io.tidemark.pipeline.cli.repository.RepairCommand;
 import io.tidemark.pipeline.cli.repository.VerifyCommand;
 import io.tidemark.pipeline.cli.restore.ExtractCommand;
+import io.tidemark.pipeline.cli.restore.PatroniCommand;
 import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
 import io.tidemark.pipeline.cli.tde.TdeCommand;
@@ -61,6 +62,7 @@ public final class Commands {
                         new BackupCommand(),
                         new RestoreCommand(),
                         new ExtractCommand(),
+                        new PatroniCommand(),
                         new InfoCommand(),
                         new TimelineCommand()));
         groups.put("Check", List.of(new CheckCommand(), new VerifyCommand(), new RehearseCommand()));

@@ -207,9 +207,7 @@ final class Restoration {
     }
 
     private void writeOwnFiles() throws IOException {
-        for (String line : new OwnFiles(plan, directories.root(), clock).write()) {
-            remarks.add("taken out of postgresql.auto.conf: " + line);
-        }
+        remarks.addAll(new OwnFiles(plan, directories.root(), clock).write());
         if (keys != null) {
             Path root = plan.places().root();
             remarks.addAll(new RestoredKeyFiles(root, directories.root()).write(keys));

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param databases the names of the databases that come back with their data; empty for all
  * @param follow how the timeline is found if {@code timeline} is null
  * @param old what the user has said about the cluster that the restore replaces
+ * @param standby null unless the server stays in recovery
  */
 public record RestoreRequest(
         Path directory,
@@ -46,7 +47,8 @@ public record RestoreRequest(
         Onto onto,
         List<String> databases,
         Follow follow,
-        OldCluster old) {
+        OldCluster old,
+        @Nullable Standby standby) {
     /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
     public static final Path WAL = Path.of("pg_wal");
 
@@ -129,6 +131,57 @@ public record RestoreRequest(
         }
     }
 
+    /** Makes the request for a server that ends its recovery. */
+    public RestoreRequest(
+            Path directory,
+            RecoveryTarget target,
+            Inclusion inclusion,
+            Action action,
+            Lineage lineage,
+            @Nullable TimelineId timeline,
+            @Nullable RecoveryTarget atLeast,
+            @Nullable BackupLabel backup,
+            @Nullable SystemIdentifier system,
+            Map<Path, Path> locations,
+            List<BranchName> branches,
+            KeyChoice keys,
+            Onto onto,
+            List<String> databases,
+            Follow follow,
+            OldCluster old) {
+        this(
+                directory, target, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
+                keys, onto, databases, follow, old, null);
+    }
+
+    /** Returns the same request for a standby. It belongs to its cluster, and follows the newest timeline unless another one is named. */
+    public RestoreRequest asStandby(Standby following) {
+        return new RestoreRequest(
+                directory,
+                target,
+                inclusion,
+                action,
+                Lineage.SAME_CLUSTER,
+                timeline,
+                atLeast,
+                backup,
+                system,
+                locations,
+                branches,
+                keys,
+                onto,
+                databases,
+                follow == Follow.TARGET ? Follow.LATEST : follow,
+                old,
+                following);
+    }
+
+    public RestoreRequest withSystem(SystemIdentifier other) {
+        return new RestoreRequest(
+                directory, target, inclusion, action, lineage, timeline, atLeast, backup, other, locations, branches,
+                keys, onto, databases, follow, old, standby);
+    }
+
     /** Returns a request with the defaults of the command line: a copy of all databases, with all archived WAL. */
     public static RestoreRequest latest(Path directory) {
         return new RestoreRequest(
@@ -188,13 +241,14 @@ public record RestoreRequest(
                 onto,
                 otherDatabases,
                 follow,
-                old);
+                old,
+                standby);
     }
 
     public RestoreRequest withTarget(RecoveryTarget other) {
         return new RestoreRequest(
                 directory, other, inclusion, action, lineage, timeline, atLeast, backup, system, locations, branches,
-                keys, onto, databases, follow, old);
+                keys, onto, databases, follow, old, standby);
     }
 
     /** Returns the same request, but recovery ends before a position and promotes the server there. */
@@ -215,18 +269,21 @@ public record RestoreRequest(
                 onto,
                 databases,
                 follow,
-                old);
+                old,
+                standby);
     }
 
     public RestoreRequest withTimeline(TimelineId other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, other, atLeast, backup, system, locations, branches,
-                keys, onto, databases, follow, old);
+                keys, onto, databases, follow, old, standby);
     }
 
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */
     public boolean mayReplayOldClustersWal() {
-        return !old.allows(OldCluster.Consent.WITHOUT_OLD_WAL)
+        // A standby has the history of its primary, which may never have got these commits.
+        return standby == null
+                && !old.allows(OldCluster.Consent.WITHOUT_OLD_WAL)
                 && (old.walFrom() != null
                         || switch (onto) {
                             case NOTHING -> false;
@@ -238,12 +295,12 @@ public record RestoreRequest(
     public RestoreRequest withBackup(BackupLabel other) {
         return new RestoreRequest(
                 directory, target, inclusion, action, lineage, timeline, atLeast, other, system, locations, branches,
-                keys, onto, databases, follow, old);
+                keys, onto, databases, follow, old, standby);
     }
 
     public RestoreRequest withInclusion(Inclusion other) {
         return new RestoreRequest(
                 directory, target, other, action, lineage, timeline, atLeast, backup, system, locations, branches, keys,
-                onto, databases, follow, old);
+                onto, databases, follow, old, standby);
     }
 }

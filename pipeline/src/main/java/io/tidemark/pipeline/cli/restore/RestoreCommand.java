@@ -7,6 +7,7 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.Confirmation;
+import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.CarriedConfiguration;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.OldWalCheck;
+import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -51,6 +53,7 @@ import picocli.CommandLine.Option;
             "tidemark restore --to /srv/pg --time \"2026-11-22 15:00:00+01\" --action promote",
             "tidemark restore --to /srv/pg --before 'delete from shop.orders' --since '2 hours ago'",
             "tidemark restore --to /srv/pg --before 'drop table shop.orders' --start",
+            "tidemark restore --to /srv/pg --standby --primary 'host=db1 user=replicator' --slot db2",
             "tidemark restore --to /srv/pg --name before-drop --tablespace-map /mnt/ts=/srv/ts"
         })
 public final class RestoreCommand implements Verb {
@@ -59,6 +62,9 @@ public final class RestoreCommand implements Verb {
 
     @Mixin
     StartOptions starting = new StartOptions();
+
+    /** The server that a standby will follow, if another program sets its {@code primary_conninfo}. */
+    String leader = "";
 
     @Option(
             names = "--repository",
@@ -126,7 +132,8 @@ public final class RestoreCommand implements Verb {
                             request,
                             statement,
                             yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
-            RestorePlan plan = operation.plan(point == null ? request : point.target(request));
+            RestorePlan plan =
+                    operation.plan(point == null ? following(context, operation, request) : point.target(request));
             // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
             if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
                 plan.draft().stop().requireValidDatabases();
@@ -137,6 +144,8 @@ public final class RestoreCommand implements Verb {
             }
             if (start != null) {
                 start.requirePossible(plan);
+            } else {
+                PatroniSigns.requireTargetSafe(plan);
             }
             TimeEstimate estimate =
                     TimeEstimate.of(plan, context.clock().instant()).orElse(null);
@@ -160,6 +169,26 @@ public final class RestoreCommand implements Verb {
             }
         }
         return ExitCode.DONE;
+    }
+
+    private RestoreRequest following(CommandContext context, RestoreOperation operation, RestoreRequest request) {
+        StandbyOptions.refuseIf(
+                request.standby() != null && context.asOf().isPresent(),
+                "--repository-as-of",
+                "a standby needs the WAL that comes later, and must archive once it is promoted");
+        String primary = request.standby() == null
+                ? ""
+                : leader.isBlank() ? request.standby().primary() : leader;
+        return primary.isBlank()
+                ? request
+                : operation.following(
+                        request,
+                        primary,
+                        why -> context.console()
+                                .err()
+                                .println(
+                                        "tidemark: warning: the primary cannot be asked for its timeline, so the archive decides: "
+                                                + Printable.of(ErrorText.inOneLine(why))));
     }
 
     /** The search has seen only the archive, and a cluster that is replaced may have later WAL. */
@@ -245,11 +274,11 @@ public final class RestoreCommand implements Verb {
                             done.remarks(),
                             started)));
         } else if (started != null) {
-            StartOptions.lines(started).forEach(line -> report.println(Printable.of(line)));
+            starting.lines(started).forEach(line -> report.println(Printable.of(line)));
         } else {
-            report.println(Printable.of(
-                    "next        start PostgreSQL on " + done.plan().directory()
-                            + "; it fetches WAL through restore_command and recovers to the target:"));
+            report.println(Printable.of("next        start PostgreSQL on "
+                    + done.plan().directory() + "; it fetches WAL through restore_command and "
+                    + (plan.request().standby() == null ? "recovers to the target:" : "stays a standby:")));
             report.println(Printable.of("            " + command));
         }
     }

@@ -68,6 +68,9 @@ final class RestoreOptions {
     OldClusterOptions oldCluster = new OldClusterOptions();
 
     @Mixin
+    StandbyOptions standby = new StandbyOptions();
+
+    @Mixin
     KeyOptions keys = new KeyOptions();
 
     /**
@@ -87,7 +90,8 @@ final class RestoreOptions {
                             + " has no meaning without a target: PostgreSQL promotes at the end of the WAL",
                     "give a target, as --time, --lsn or --immediate");
         }
-        return new RestoreRequest(
+        StandbyOptions.refuseIf(standby.standby && target.before != null, "--before", "a standby has no target");
+        return standby.over(new RestoreRequest(
                 directory(workingDirectory, configured),
                 copy.target(),
                 copy.inclusion(),
@@ -103,7 +107,7 @@ final class RestoreOptions {
                 onto(),
                 databases,
                 copy.follow(),
-                oldCluster.said(workingDirectory, onto(), databases));
+                oldCluster.said(workingDirectory, onto(), databases)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.cli.text.AsOfOption;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.ProgressLine;
 import io.tidemark.pipeline.config.RehearsalRules;
@@ -75,6 +76,9 @@ final class ScratchOptions {
     List<String> settings = List.of();
 
     @Mixin
+    AsOfOption asOf = new AsOfOption();
+
+    @Mixin
     KeyOptions keys = new KeyOptions();
 
     @Option(
@@ -92,7 +96,7 @@ final class ScratchOptions {
     RestoreOperation operation(CommandContext context) {
         return new RestoreOperation(
                 context,
-                repositories,
+                asOf.apply(context, repositories),
                 root == null ? null : RestoreCommand.expectation(root),
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory()));
     }

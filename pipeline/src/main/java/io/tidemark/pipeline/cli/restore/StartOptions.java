@@ -49,6 +49,9 @@ final class StartOptions {
     @Nullable
     String log;
 
+    /** Whether the server is only brought to its target, in private, and stopped again. */
+    boolean briefly;
+
     /** Returns null without {@code --start}. */
     @Nullable
     ServerStart of(CommandContext context, RestoreRequest request, StartCommand command) {
@@ -58,6 +61,10 @@ final class StartOptions {
             }
             return null;
         }
+        StandbyOptions.refuseIf(
+                request.standby() != null,
+                "--start",
+                "it waits for a target. The restore prints the command that starts the standby");
         if (request.action() == RestoreRequest.Action.SHUTDOWN) {
             throw new UsageError(
                     "--start leaves the server running, and --action shutdown stops it", "give one of them");
@@ -73,7 +80,8 @@ final class StartOptions {
                 new ServerPrograms(
                         chosen, cluster.dataDirectory(), System.getenv().getOrDefault("PATH", "")),
                 port,
-                log == null ? null : OptionText.path("--log", here, log));
+                log == null ? null : OptionText.path("--log", here, log),
+                briefly ? ServerStart.Stay.UNTIL_PROMOTED : ServerStart.Stay.RUNNING);
     }
 
     /** Starts the server, and shows the progress of its recovery. */
@@ -85,15 +93,17 @@ final class StartOptions {
                 () -> start.run(plan, new RecoveryWatch(plan, context.clock(), context.files()), access, progress));
     }
 
-    static List<String> lines(ServerStart.Started started) {
+    List<String> lines(ServerStart.Started started) {
         Recovered recovered = started.recovered();
         return List.of(
                 "recovered   to the target, " + recovered.end() + ": " + Amounts.size(recovered.walBytes())
                         + " of WAL in " + Amounts.time(Duration.ofMillis(recovered.millis() + 500)),
-                "running     on port " + started.port()
-                        + (recovered.timeline() == null
-                                ? ", paused and read-only until SELECT pg_wal_replay_resume()"
-                                : ", read-write on timeline " + recovered.timeline())
-                        + "; its output goes to " + started.log());
+                briefly
+                        ? "stopped     on timeline " + recovered.timeline() + ", ready for Patroni"
+                        : "running     on port " + started.port()
+                                + (recovered.timeline() == null
+                                        ? ", paused and read-only until SELECT pg_wal_replay_resume()"
+                                        : ", read-write on timeline " + recovered.timeline())
+                                + "; its output goes to " + started.log());
     }
 }

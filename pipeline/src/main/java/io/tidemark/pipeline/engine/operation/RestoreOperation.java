@@ -10,7 +10,9 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
@@ -80,6 +82,20 @@ public final class RestoreOperation implements AutoCloseable {
                 keySources(),
                 reading(context.configuration()),
                 context.events());
+    }
+
+    /**
+     * Returns a standby's request for the system and the timeline of its primary. If that does not answer, the request stays as it is.
+     *
+     * @param silent is told why
+     */
+    public RestoreRequest following(RestoreRequest request, String primary, Consumer<Throwable> silent) {
+        try {
+            return PrimaryQuestion.ask(context, request, primary);
+        } catch (PostgresFailed | UsageError failure) {
+            silent.accept(failure);
+            return request;
+        }
     }
 
     /** Returns how the request can be met. Writes nothing. */

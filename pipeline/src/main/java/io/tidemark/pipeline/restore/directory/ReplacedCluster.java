@@ -114,6 +114,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                 notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");
             }
         } else if (request.onto() != RestoreRequest.Onto.NOTHING
+                && request.standby() == null
                 && wal.all().seen().isEmpty()
                 && wal.files().isEmpty()) {
             notes.add(

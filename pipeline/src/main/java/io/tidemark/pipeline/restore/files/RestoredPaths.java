@@ -25,6 +25,7 @@ public final class RestoredPaths {
     public static final FilePath BACKUP_LABEL = FilePath.of("backup_label");
     public static final FilePath TABLESPACE_MAP = FilePath.of("tablespace_map");
     public static final FilePath RECOVERY_SIGNAL = FilePath.of("recovery.signal");
+    public static final FilePath STANDBY_SIGNAL = FilePath.of("standby.signal");
     public static final FilePath BRANCH = FilePath.of(ChosenBranch.FILE);
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);

@@ -186,10 +186,10 @@ final class KeyPlanning {
         ServerLibraries libraries = known && replay.firstRecord() == null
                 ? ServerLibraries.of(survey.header(), configuration)
                 : ServerLibraries.adding(survey.header(), configuration);
-        EncryptionSettings encryption = EncryptionSettings.of(
-                keys.settings(),
-                configuration,
-                known || !replay.changes().isEmpty() ? replacedConfiguration() : List.of());
+        List<String> replaced = known || !replay.changes().isEmpty() ? replacedConfiguration() : List.of();
+        EncryptionSettings encryption = PatroniSigns.isNode(request, survey)
+                ? EncryptionSettings.underPatroni(keys.settings(), configuration, replaced)
+                : EncryptionSettings.of(keys.settings(), configuration, replaced);
         List<ServerSetting> settings = new ArrayList<>(libraries.settings());
         settings.addAll(encryption.settings());
         settings.addAll(RecoverySettings.ofRewrittenWal(request, configuration));

@@ -45,9 +45,11 @@ public final class OtherBackup {
                 if (!needs(planning.apply(request.withBackup(label)), damage)) {
                     return new IntegrityFailed(
                             String.valueOf(damage.getMessage()),
-                            "backup " + label
-                                    + " leads to the same target without what is damaged, in the same directory: "
-                                    + SameCommand.from(label, request, configuration),
+                            "backup " + label + " leads to the same target without what is damaged"
+                                    + (request.locations().containsKey(RestoreRequest.ALL_OTHERS)
+                                            ? ": add --backup " + label
+                                            : ", in the same directory: "
+                                                    + SameCommand.from(label, request, configuration)),
                             damage);
                 }
             } catch (RuntimeException unusable) {

@@ -50,7 +50,8 @@ final class PlanNotes {
         }
         notes.addAll(aboutTarget(request, draft));
         notes.addAll(aboutAction(request));
-        if (request.onto() != RestoreRequest.Onto.RENAMED_CLUSTER) {
+        PatroniSigns.note(request, survey).ifPresent(notes::add);
+        if (request.onto() != RestoreRequest.Onto.RENAMED_CLUSTER && request.standby() == null) {
             notes.addAll(aboutOrigin(request.lineage()));
         }
         return notes;

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.Standby;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeyChoice;
 import io.tidemark.pipeline.restore.time.TargetTime;
@@ -40,7 +41,9 @@ final class SameCommand {
         if (atLeast != null) {
             words.addAll(List.of("--at-least", value(atLeast)));
         }
-        if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
+        if (request.standby() != null) {
+            words.addAll(standby(request.standby()));
+        } else if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
             words.add("--same-cluster");
         }
         switch (request.onto()) {
@@ -57,6 +60,17 @@ final class SameCommand {
         }
         request.old().consents().stream().sorted().forEach(consent -> words.add(consent.toString()));
         return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+    }
+
+    private static List<String> standby(Standby standby) {
+        List<String> words = new ArrayList<>(List.of("--standby"));
+        if (!standby.primary().isEmpty()) {
+            words.addAll(List.of("--primary", standby.primary()));
+        }
+        if (!standby.slot().isEmpty()) {
+            words.addAll(List.of("--slot", standby.slot()));
+        }
+        return words;
     }
 
     private static List<String> target(RestoreRequest request) {

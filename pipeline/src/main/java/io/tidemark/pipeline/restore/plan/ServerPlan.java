@@ -42,11 +42,13 @@ final class ServerPlan {
         this.request = request;
         this.draft = draft;
         this.contents = contents;
-        this.fork = request.target().kind() == RecoveryTarget.Kind.LATEST
+        this.fork = request.standby() == null && request.target().kind() == RecoveryTarget.Kind.LATEST
                 ? draft.requiredEnd().orElse(null)
                 : null;
         notes.addAll(draft.notes());
-        notes.addAll(draft.stop().notes());
+        if (request.standby() == null) {
+            notes.addAll(draft.stop().notes());
+        }
     }
 
     /**
@@ -128,18 +130,27 @@ final class ServerPlan {
 
     /** Adds the settings that lead recovery to the target. */
     private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
-        LastTransaction.End end = contents.end();
-        RestoreRequest aimed = draft.stop()
-                .replacing(request)
-                .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
-        settings.addAll(RecoverySettings.of(
-                toLastRecord(aimed),
-                draft.path().timeline(),
-                restoreCommand.text(
-                        repositories, draft.archivedThrough(), draft.branch().chosen())));
+        String command = restoreCommand.text(
+                repositories, draft.archivedThrough(), draft.branch().chosen());
+        if (request.standby() != null) {
+            StandbyPlan standby = new StandbyPlan(request.standby(), draft);
+            settings.addAll(standby.settings(request, command));
+            notes.addAll(standby.notes());
+        } else {
+            settings.addAll(
+                    RecoverySettings.of(toLastRecord(aimed()), draft.path().timeline(), command));
+        }
         if (mayFailBehindTarget()) {
             settings.add(new ServerSetting("recovery_prefetch", "off"));
         }
+    }
+
+    /** Returns the request with the target that PostgreSQL gets. */
+    private RestoreRequest aimed() {
+        LastTransaction.End end = contents.end();
+        return draft.stop()
+                .replacing(request)
+                .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
     }
 
     private RestoreRequest reachable() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps a restored server from encrypting less than its origin. The configuration comes back as old as the backup, and the WAL
@@ -47,6 +48,28 @@ public record EncryptionSettings(List<ServerSetting> settings, List<String> note
                         : List.of("the configuration in the backup does not have these settings for encryption, and"
                                 + " postgresql.auto.conf gets them: "
                                 + settings.stream().map(ServerSetting::line).collect(Collectors.joining(", "))));
+    }
+
+    /**
+     * Does the same for a node that Patroni will start. Patroni writes {@code postgresql.conf} anew, and a new cluster gets only what
+     * its {@code patroni.yml} says. So all that encrypts goes into {@code postgresql.auto.conf}, even if the backup has it.
+     */
+    public static EncryptionSettings underPatroni(
+            Map<String, String> needed, List<String> restored, List<String> replaced) {
+        Map<String, String> wanted = new TreeMap<>(needed);
+        Stream.concat(Stream.of(new ServerSetting(WAL_ENCRYPT, "on")), STRICTER.stream())
+                .filter(setting -> has(restored, setting))
+                .forEach(setting -> wanted.putIfAbsent(setting.name(), setting.value()));
+        List<ServerSetting> settings = of(wanted, List.of(), replaced).settings();
+        return new EncryptionSettings(
+                settings,
+                settings.isEmpty()
+                        ? List.of()
+                        : List.of(
+                                "Patroni would drop these settings for encryption unless its own configuration has them, so postgresql.auto.conf gets them: "
+                                        + settings.stream()
+                                                .map(ServerSetting::line)
+                                                .collect(Collectors.joining(", "))));
     }
 
     private static boolean has(List<String> files, ServerSetting setting) {

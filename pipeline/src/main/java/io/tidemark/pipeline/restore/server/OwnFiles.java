@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,13 +51,24 @@ public final class OwnFiles {
      * Writes the files. {@code recovery.signal} comes last: a server that finds {@code backup_label} without it would recover
      * as after a crash.
      *
-     * @return the lines that were removed from {@code postgresql.auto.conf}
+     * @return what was changed in the configuration, for the user
      */
     public List<String> write() throws IOException {
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         AutoConf.Rewritten conf = AutoConf.rewrite(
                 read(RestoredPaths.AUTO_CONF.under(plan.places().root())), plan.settings(), heading);
-        root.replace(RestoredPaths.AUTO_CONF, conf.bytes());
+        List<String> remarks = new ArrayList<>();
+        conf.removed().forEach(line -> remarks.add("taken out of postgresql.auto.conf: " + line));
+        AuthenticationFiles moved = new AuthenticationFiles(plan.places().root(), plan.survey()::isAtTop, remarks::add);
+        root.replace(RestoredPaths.AUTO_CONF, moved.in(conf.bytes()));
+        if (plan.survey().configurationNames().contains(RestoredPaths.CONF)
+                && !plan.old().files().has(RestoredPaths.CONF)) {
+            byte[] restored = read(RestoredPaths.CONF.under(plan.places().root()));
+            byte[] changed = moved.in(restored);
+            if (!Arrays.equals(restored, changed)) {
+                root.replace(RestoredPaths.CONF, changed);
+            }
+        }
         String label = plan.survey().header().backupLabel();
         if (label != null) {
             root.write(RestoredPaths.BACKUP_LABEL, label.getBytes(StandardCharsets.UTF_8));
@@ -76,8 +89,10 @@ public final class OwnFiles {
         root.write(
                 RestoredPaths.REPLAYED_TABLESPACES,
                 ReplayedTablespaces.marker(plan).content());
-        root.write(RestoredPaths.RECOVERY_SIGNAL, new byte[0]);
-        return conf.removed();
+        root.write(
+                plan.request().standby() == null ? RestoredPaths.RECOVERY_SIGNAL : RestoredPaths.STANDBY_SIGNAL,
+                new byte[0]);
+        return remarks;
     }
 
     private static byte[] read(Path file) throws IOException {

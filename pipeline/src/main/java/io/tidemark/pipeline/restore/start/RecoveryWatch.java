@@ -164,13 +164,10 @@ public final class RecoveryWatch {
 
     private IntegrityFailed stopped(ServerProcess server, String fault) {
         List<String> said = server.lastLines();
-        server.stop();
         boolean ended = within(
                 TO_STOP,
                 () -> {
-                    while (server.isRunning()) {
-                        awaitDone(Mono.delay(PAUSE, timer));
-                    }
+                    stop(server);
                     return true;
                 },
                 () -> false);
@@ -178,6 +175,23 @@ public final class RecoveryWatch {
                 fault + (ended ? "; the server was stopped" : "; the server is being stopped"),
                 said,
                 "do not use these data. The log says what ended recovery: a record that cannot be read, or a setting or a program that has changed the target");
+    }
+
+    private void stop(ServerProcess server) {
+        server.stop();
+        while (server.isRunning()) {
+            awaitDone(Mono.delay(PAUSE, timer));
+        }
+    }
+
+    /** Shuts a promoted server down, which archives the first WAL of its timeline. */
+    void shutDown(ServerProcess server) {
+        stop(server);
+        if (control()
+                .filter(control -> control.state() == DatabaseState.SHUT_DOWN)
+                .isEmpty()) {
+            throw failed(server, "PostgreSQL has reached the target, but has not shut down cleanly");
+        }
     }
 
     /** A hot standby waits for ever if a setting is lower than it was on the origin. */

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.server.StartCommand;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** {@code restore --start}: starts the restored server with its own configuration, and leaves it running. */
+/** {@code restore --start}: starts the restored server with its own configuration, and waits for its target. */
 public final class ServerStart {
     /** The port of a copy, beside an origin that has the default. */
     private static final int PORT_OF_COPIES = 5433;
@@ -48,6 +49,7 @@ public final class ServerStart {
     private final ServerPrograms programs;
     private final @Nullable Integer port;
     private final @Nullable Path log;
+    private final Stay stay;
 
     /** Found before {@code --in-place} renames the directory that tells it. */
     private @Nullable Path program;
@@ -56,7 +58,9 @@ public final class ServerStart {
      * @param port null for the configured one, or for 5433 if the server is a copy
      * @param log null for {@code server.log} in the data directory
      */
-    public ServerStart(StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log) {
+    public ServerStart(
+            StartCommand command, ServerPrograms programs, @Nullable Integer port, @Nullable Path log, Stay stay) {
+        this.stay = stay;
         this.command = command;
         this.programs = programs;
         this.port = port;
@@ -70,7 +74,14 @@ public final class ServerStart {
      */
     public record Access(PostgresClient client, String connection, Map<String, String> environment) {}
 
-    /** A server that has reached its target, and runs. */
+    /** How long the server runs. */
+    public enum Stay {
+        RUNNING,
+        /** Nobody can connect to it, and it is shut down when it has been promoted. Another program starts it then. */
+        UNTIL_PROMOTED
+    }
+
+    /** A server that has reached its target. */
     public record Started(@Json.Inline Recovered recovered, int port, Path log) {}
 
     /** Fails if the server could not be started after this plan, as far as that is known before anything is written. */
@@ -123,6 +134,14 @@ public final class ServerStart {
         List<String> words =
                 new ArrayList<>(List.of(program.toString(), "-D", data.toString(), "-c", "data_directory=" + data));
         port(plan).ifPresent(number -> words.addAll(List.of("-p", number.toString())));
+        if (stay == Stay.UNTIL_PROMOTED) {
+            // A server needs some socket, and only the owner can reach one in the data directory. This path is
+            // relative, so it is never too long.
+            words.addAll(List.of("-c", "listen_addresses=", "-c", "unix_socket_directories=."));
+        } else if (PatroniSigns.in(plan)) {
+            // The address in the configuration is that of the node that took the backup.
+            words.addAll(List.of("-c", "listen_addresses=127.0.0.1"));
+        }
         if (!plan.hasConfiguration()) {
             String file = StartCommand.usedBefore(data)
                     .orElseThrow(() -> new UsageError(
@@ -147,6 +166,9 @@ public final class ServerStart {
         if (number.isEmpty()) {
             throw new PostgresFailed(
                     "PostgreSQL has reached the target, and has ended since then", "its log is " + file);
+        }
+        if (stay == Stay.UNTIL_PROMOTED) {
+            watch.shutDown(started.get());
         }
         return new Started(recovered, Integer.parseInt(number), file);
     }

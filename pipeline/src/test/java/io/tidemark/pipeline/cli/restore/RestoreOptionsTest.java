@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.Standby;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -208,5 +210,35 @@ final class RestoreOptionsTest {
         List<String> all = new ArrayList<>(List.of("restore"));
         all.addAll(List.of(options));
         return ((RestoreCommand) Commands.parse(all.toArray(String[]::new)).verb()).asked;
+    }
+
+    @Test
+    void standby_isOfTheSameCluster_andReplaysNoWalOfTheOldDirectory() {
+        RestoreRequest request = request("--standby", "--delta", "--primary", "host=db1", "--slot", "db2");
+        assertThat(request.standby()).isEqualTo(new Standby("host=db1", "db2"));
+        assertThat(request.lineage()).isEqualTo(RestoreRequest.Lineage.SAME_CLUSTER);
+        assertThat(request.mayReplayOldClustersWal()).isFalse();
+        assertThat(request.withBackup(new BackupLabel("20261122T150000Z-0a1b2c"))
+                        .standby())
+                .isEqualTo(request.standby());
+    }
+
+    @Test
+    void standby_refusesWhatWouldMakeItDifferFromItsPrimary_andAPassword() {
+        for (String options : List.of(
+                "--immediate",
+                "--before|drop table t",
+                "--database|shop",
+                "--wal-from|/wal",
+                "--principal-key|a:b",
+                "--slot|db2",
+                "--primary|host=a|--slot|Db-2",
+                "--primary|host=a password=b",
+                "--primary|nonsense")) {
+            assertThatThrownBy(() -> request(("--standby|" + options).split("\\|", -1)))
+                    .as(options)
+                    .isInstanceOf(UsageError.class);
+        }
+        assertThatThrownBy(() -> request("--primary", "host=a")).isInstanceOf(UsageError.class);
     }
 }

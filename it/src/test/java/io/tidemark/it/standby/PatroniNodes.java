@@ -1,0 +1,275 @@
+package io.tidemark.it.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.child.CondaProgram;
+import io.tidemark.it.child.PostgresClients;
+import io.tidemark.it.child.VirtualEnvironment;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/** Real Patroni and etcd on this host, configured from the blocks of docs/patroni.md. */
+final class PatroniNodes implements AutoCloseable {
+    private static final VirtualEnvironment PATRONI =
+            new VirtualEnvironment("patroni", "patroni.dcs.etcd3, psycopg2", "patroni[etcd3,psycopg2-binary]==4.1.5");
+    private static final CondaProgram ETCD = new CondaProgram("etcd", "etcd=3.4.16");
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private final Cluster cluster;
+    private final Path python;
+    private final Path programs;
+    private final Path home;
+    private final int etcdPort = ChildServer.freePort();
+    private final ChildServer etcd;
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Programs.Running> running = new HashMap<>();
+
+    PatroniNodes(TestEnvironment environment, Cluster cluster) throws IOException, InterruptedException {
+        this.cluster = cluster;
+        Path clients = PostgresClients.programs(environment.scratch());
+        Path installed = PATRONI.interpreter().getParent().getParent();
+        Path etcdProgram = ETCD.file();
+        // The servers' user may not be able to read the source tree.
+        Path copy = cluster.directory().resolve("python");
+        assertThat(new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "cp -a \"$0\" \"$1\" && chmod -R a+rX \"$1\"",
+                                installed.toString(),
+                                copy.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        python = copy.resolve("bin/python3");
+        home = cluster.newDirectory("nodes");
+        programs = cluster.isEncrypted() ? withPgTde(clients) : clients;
+        String url = "http://127.0.0.1:" + etcdPort;
+        String peer = "http://127.0.0.1:" + ChildServer.freePort();
+        etcd = new ChildServer(
+                List.of(
+                        etcdProgram.toString(),
+                        "--data-dir",
+                        cluster.directory().resolve("etcd").toString(),
+                        "--listen-client-urls",
+                        url,
+                        "--advertise-client-urls",
+                        url,
+                        "--listen-peer-urls",
+                        peer,
+                        "--initial-advertise-peer-urls",
+                        peer,
+                        "--initial-cluster",
+                        "default=" + peer),
+                Map.of(),
+                List.of(etcdPort),
+                cluster.directory().resolve("etcd.out"));
+        etcd.start();
+    }
+
+    /** Patroni needs pg_isready, which an installation with pg_tde may lack. */
+    private Path withPgTde(Path clients) throws IOException {
+        Path bin = cluster.newDirectory("bin");
+        Path own = Path.of(System.getProperty("tidemark.pg_tde"), "bin");
+        for (String name : List.of("initdb", "postgres", "pg_ctl", "pg_controldata", "pg_isready")) {
+            Files.createSymbolicLink(
+                    bin.resolve(name), Files.exists(own.resolve(name)) ? own.resolve(name) : clients.resolve(name));
+        }
+        return bin;
+    }
+
+    Path programs() {
+        return programs;
+    }
+
+    Path data(String node) {
+        return home.resolve(node);
+    }
+
+    private int port(String name) {
+        return ports.computeIfAbsent(name, any -> ChildServer.freePort());
+    }
+
+    private static String block(String name) throws IOException {
+        Matcher block = Pattern.compile("(?ms)^( *)```yaml\n *# " + Pattern.quote(name) + "\n(.*?)^ *```")
+                .matcher(Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/patroni.md")));
+        assertThat(block.find()).as(name + " is in the manual").isTrue();
+        return block.group(2).replaceAll("(?m)^" + block.group(1), "");
+    }
+
+    /** Returns the manual's block for a recovery, with other keys in the place of its time. */
+    String recovery(String target) throws IOException {
+        return block("patroni-recovery.yml").replaceFirst("time: .*", target + "\n    pg-bin: " + programs);
+    }
+
+    /** Starts Patroni with the manual's configuration and these blocks over it. Only addresses, paths and pauses are changed. */
+    void start(String node, String... over) throws IOException {
+        List<String> blocks = new ArrayList<>(
+                List.of(
+                        block("patroni.yml"),
+                        "bootstrap: {dcs: {ttl: 20, loop_wait: 1, retry_timeout: 8, postgresql: {parameters: {track_commit_timestamp: 'on', shared_buffers: 32MB}}}}"));
+        if (cluster.isEncrypted()) {
+            blocks.add(block("patroni-pg_tde.yml"));
+        }
+        blocks.addAll(List.of(over));
+        JsonObject all = new JsonObject();
+        for (String block : blocks) {
+            String local = block.replace("db1:8008", "127.0.0.1:" + port(node + " api"))
+                    .replace("db1:5432", "127.0.0.1:" + port(node))
+                    .replace("name: db1", "name: " + node)
+                    .replaceFirst("etcd1:.*", "127.0.0.1:" + etcdPort)
+                    .replace("/var/lib/postgresql/17/main", data(node).toString())
+                    .replace("/usr/lib/postgresql/17/bin", programs.toString())
+                    .replace("/var/lib/postgresql/patroni", home.resolve(node).toString())
+                    .replace("/var/run/postgresql", home.toString())
+                    .replace("change-me", "scratch")
+                    .replace(
+                            "/usr/bin/tidemark",
+                            cluster.product().launcher() + " --config "
+                                    + cluster.product().configuration());
+            merge(
+                    all,
+                    new Gson()
+                            .toJsonTree(new Load(LoadSettings.builder().build()).loadFromString(local))
+                            .getAsJsonObject());
+        }
+        Path file = Files.writeString(cluster.directory().resolve(node + ".yml"), all.toString());
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        running.put(
+                node,
+                cluster.programs()
+                        .start(
+                                List.of(
+                                        "sh",
+                                        "-c",
+                                        "exec \"$0\" -m patroni \"$1\" >>\"$2\" 2>&1",
+                                        python.toString(),
+                                        file.toString(),
+                                        logFile(node).toString()),
+                                home));
+    }
+
+    private static void merge(JsonObject into, JsonObject over) {
+        over.asMap().forEach((key, value) -> {
+            if (value instanceof JsonObject inner && into.get(key) instanceof JsonObject present) {
+                merge(present, inner);
+            } else {
+                into.add(key, value);
+            }
+        });
+    }
+
+    private Path logFile(String node) {
+        return cluster.directory().resolve("log/" + node + ".log");
+    }
+
+    String log(String node) {
+        try {
+            return Files.readString(logFile(node));
+        } catch (IOException none) {
+            return "";
+        }
+    }
+
+    /** Runs patronictl with these answers to its questions. */
+    void control(String answers, String... words) {
+        List<String> command = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "printf \"$0\" | \"$@\"",
+                answers,
+                python.toString(),
+                "-c",
+                "from patroni.ctl import ctl; ctl()",
+                "-c",
+                cluster.directory().resolve("db1.yml").toString()));
+        command.addAll(List.of(words));
+        Programs.Outcome outcome = cluster.programs().run(command, home, LIMIT);
+        assertThat(outcome.exit()).as(outcome.said()).isZero();
+    }
+
+    /** Waits until Patroni's API says that the node is {@code primary}, or a {@code replica}. */
+    void awaitRole(String node, String role) {
+        await(node, node + " is " + role, () -> {
+            try (InputStream answer = URI.create("http://127.0.0.1:" + port(node + " api") + "/" + role)
+                    .toURL()
+                    .openStream()) {
+                return answer.read() >= 0;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    void await(String node, String what, BooleanSupplier done) {
+        for (int fifths = 0; !done.getAsBoolean(); fifths++) {
+            assertThat(fifths < 450 && running.get(node).process().isAlive())
+                    .as(() -> what + "\n" + log(node))
+                    .isTrue();
+            LockSupport.parkNanos(200_000_000);
+        }
+    }
+
+    Connection connect(String node) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + port(node) + "/postgres", "postgres", "scratch");
+    }
+
+    String connection(String node) {
+        return "host=127.0.0.1 port=" + port(node) + " user=postgres dbname=postgres sslmode=disable passfile="
+                + cluster.newFile(node + ".password", "*:*:*:*:scratch\n".getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Stops Patroni, which shuts its server down. */
+    void stop(String node) {
+        Programs.Running patroni = running.remove(node);
+        patroni.process().destroy();
+        patroni.outcome(LIMIT);
+    }
+
+    /** Ends Patroni and its server as the loss of the host does. */
+    void kill(String node) {
+        running.remove(node).killNow();
+        cluster.programs()
+                .run(
+                        List.of(
+                                programs.resolve("pg_ctl").toString(),
+                                "stop",
+                                "-m",
+                                "immediate",
+                                "-D",
+                                data(node).toString()),
+                        home,
+                        LIMIT);
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running.keySet()).forEach(this::kill);
+        etcd.kill();
+    }
+}

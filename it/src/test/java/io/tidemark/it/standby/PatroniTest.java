@@ -1,0 +1,250 @@
+package io.tidemark.it.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Effort;
+import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.PgTde;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Follows docs/patroni.md with real Patroni. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
+@ExtendWith(TestEnvironment.Provided.class)
+final class PatroniTest {
+    private static final long SEED = 37_002;
+
+    private Cluster cluster;
+    private PatroniNodes nodes;
+    private final Ledger ledger = new Ledger(SEED);
+
+    @Test
+    void cluster_getsReplicasFromBackups_andGoesBackToAPointInTime(TestEnvironment environment) throws Exception {
+        try (Cluster made = Cluster.of(environment);
+                PatroniNodes started = new PatroniNodes(environment, made)) {
+            cluster = made;
+            nodes = started;
+            begin();
+            backupStartsAtAnotherPath();
+            nodes.start("db2");
+            awaitRows("db2");
+            assertThat(nodes.log("db2"))
+                    .contains("replica has been created using tidemark")
+                    .doesNotContain("cannot be asked");
+
+            nodes.control("", "switchover", "--candidate", "db2", "--force");
+            write("db2");
+            nodes.awaitRole("db1", "replica");
+            nodes.control("", "reinit", "prod", "db1", "--force");
+            nodes.await(
+                    "db1",
+                    "db1 is made anew",
+                    () -> nodes.log("db1").contains("replica has been created using tidemark"));
+            awaitRows("db1");
+            assertThat(nodes.log("db1")).contains("only pages that differ are written");
+            if (Effort.scaled(0, 100) > 0) {
+                loseTheLeader();
+            }
+            goBack();
+            if (Effort.scaled(0, 100) > 0) {
+                loseAllNodes();
+            }
+        }
+    }
+
+    private void begin() throws IOException, SQLException {
+        cluster.initRepositories();
+        nodes.start("db1");
+        nodes.awaitRole("db1", "primary");
+        if (cluster.isEncrypted()) {
+            encrypt();
+        }
+        try (Connection session = nodes.connect("db1")) {
+            ledger.create(session);
+        }
+        write("db1");
+        cluster.run(
+                "backup",
+                "--checkpoint",
+                "fast",
+                "--set",
+                "cluster.prod.connection=" + nodes.connection("db1"),
+                "--set",
+                "cluster.prod.data-directory=" + nodes.data("db1"));
+        write("db1");
+    }
+
+    private void encrypt() throws SQLException {
+        cluster.newDirectory("ring");
+        try (Connection session = nodes.connect("db1")) {
+            Cluster.execute(session, "CREATE EXTENSION pg_tde");
+            Cluster.execute(session, "SELECT pg_tde_add_global_key_provider_file('ring', '" + cluster.keyRing() + "')");
+            PgTde.rotate(session, "first", "ring");
+            nodes.control(
+                    "",
+                    "edit-config",
+                    "--force",
+                    "-s",
+                    "postgresql.parameters.default_table_access_method=tde_heap",
+                    "-p",
+                    "pg_tde.wal_encrypt=on");
+            Cluster.await(
+                    session,
+                    "SELECT pending_restart FROM pg_settings WHERE name = 'pg_tde.wal_encrypt'",
+                    "Patroni has written the setting");
+        }
+        nodes.control("", "restart", "prod", "--force");
+        nodes.awaitRole("db1", "primary");
+    }
+
+    private void write(String leader) throws SQLException {
+        nodes.awaitRole(leader, "primary");
+        try (Connection session = nodes.connect(leader)) {
+            Cluster.awaitPromotion(session);
+            assertThat(Ledger.read(session))
+                    .isEqualTo(ledger.stateAfter(ledger.states().size()));
+            ledger.write(session, 5);
+            if (cluster.isEncrypted()) {
+                assertThat(
+                                Cluster.text(
+                                        session,
+                                        "SELECT current_setting('pg_tde.wal_encrypt') = 'on' AND pg_tde_is_encrypted('journal')"))
+                        .isEqualTo("t");
+            }
+        }
+    }
+
+    private void awaitRows(String replica) throws SQLException {
+        nodes.awaitRole(replica, "replica");
+        try (Connection session = nodes.connect(replica)) {
+            Cluster.await(
+                    session,
+                    "SELECT pg_last_wal_replay_lsn() >= '" + ledger.last().flushed() + "'",
+                    replica + " has the last commit");
+            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+            if (cluster.isEncrypted()) {
+                assertThat(Cluster.text(session, "SHOW pg_tde.wal_encrypt"))
+                        .as("on " + replica)
+                        .isEqualTo("on");
+            }
+        }
+    }
+
+    private void backupStartsAtAnotherPath() throws SQLException {
+        Path copy = cluster.newDirectory("copy");
+        int port = ChildServer.freePort();
+        try {
+            cluster.run(
+                    "restore",
+                    "--to",
+                    copy.toString(),
+                    "--immediate",
+                    "--start",
+                    "--port",
+                    Integer.toString(port),
+                    "--pg-bin",
+                    nodes.programs().toString());
+            try (Connection session = DriverManager.getConnection(
+                    "jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "scratch")) {
+                assertThat(Cluster.text(
+                                session, "SELECT current_setting('hba_file') || ' ' || current_setting('ident_file')"))
+                        .isEqualTo(copy + "/pg_hba.conf " + copy + "/pg_ident.conf");
+            }
+        } finally {
+            cluster.destroy(cluster.serverOn("copy"));
+        }
+    }
+
+    /** The old leader rejoins, and gets the lead back. */
+    private void loseTheLeader() throws IOException, SQLException {
+        nodes.kill("db2");
+        write("db1");
+        nodes.start("db2");
+        awaitRows("db2");
+        nodes.control("", "switchover", "--candidate", "db2", "--force");
+        write("db2");
+        awaitRows("db1");
+    }
+
+    private void removeCluster() {
+        nodes.control("prod\\nYes I am aware\\n", "remove", "prod");
+    }
+
+    private void goBack() throws IOException, SQLException {
+        String time = ledger.last().time();
+        try (Connection session = nodes.connect("db2")) {
+            Cluster.execute(session, "DELETE FROM journal");
+        }
+        nodes.stop("db1");
+        nodes.stop("db2");
+        removeCluster();
+        Programs.Outcome unsafe = cluster.product()
+                .run("restore", "--in-place", "--to", nodes.data("db2").toString(), "--time", time);
+        assertThat(unsafe.exit()).as(unsafe.said()).isEqualTo(8);
+        assertThat(unsafe.errors()).contains("Patroni", "--start");
+        if (Effort.scaled(0, 100) > 0) {
+            goBackByHand(time);
+            return;
+        }
+        bootstrap("time: \"" + time + "\"");
+    }
+
+    private void goBackByHand(String time) throws IOException, SQLException {
+        cluster.run(
+                "restore",
+                "--in-place",
+                "--to",
+                nodes.data("db2").toString(),
+                "--time",
+                time,
+                "--start",
+                "--pg-bin",
+                nodes.programs().toString());
+        assertThat(cluster.programs()
+                        .run(
+                                List.of(
+                                        nodes.programs().resolve("pg_ctl").toString(),
+                                        "stop",
+                                        "-D",
+                                        nodes.data("db2").toString()),
+                                Path.of("/"),
+                                Duration.ofMinutes(2))
+                        .exit())
+                .isZero();
+        ScratchDirectory.delete(nodes.data("db1"));
+        nodes.start("db2");
+        write("db2");
+        nodes.start("db1");
+        awaitRows("db1");
+    }
+
+    private void loseAllNodes() throws IOException, SQLException {
+        try (Connection session = nodes.connect("db2")) {
+            Cluster.archiveEverything(session);
+        }
+        nodes.kill("db1");
+        nodes.kill("db2");
+        nodes.control("prod\\nYes I am aware\\ndb2\\n", "remove", "prod");
+        bootstrap("");
+    }
+
+    private void bootstrap(String target) throws IOException, SQLException {
+        ScratchDirectory.delete(nodes.data("db1"));
+        ScratchDirectory.delete(nodes.data("db2"));
+        nodes.start("db1", nodes.recovery(target));
+        write("db1");
+        nodes.start("db2");
+        awaitRows("db2");
+    }
+}

@@ -1,0 +1,56 @@
+package io.tidemark.pipeline.cli.restore;
+
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.Standby;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options with which {@code restore} makes a standby. */
+final class StandbyOptions {
+    @Option(
+            names = "--standby",
+            description = "Make a replica of the same cluster: it stays in recovery, and archives once it is promoted.")
+    boolean standby;
+
+    @Option(
+            names = "--primary",
+            paramLabel = "CONNINFO",
+            description =
+                    "With --standby: the server to stream from, without a password. Otherwise it follows the archive alone.")
+    @Nullable
+    String primary;
+
+    @Option(names = "--slot", paramLabel = "NAME", description = "With --primary: the replication slot to use there.")
+    @Nullable
+    String slot;
+
+    /** Returns the request for a standby, or the same request without {@code --standby}. */
+    RestoreRequest over(RestoreRequest request) {
+        if (!standby) {
+            if (primary != null || slot != null) {
+                throw new UsageError("--primary and --slot have no meaning without --standby");
+            }
+            return request;
+        }
+        refuseIf(
+                request.target().kind() != RecoveryTarget.Kind.LATEST,
+                "--" + request.target().kind(),
+                "a standby has no target");
+        refuseIf(!request.databases().isEmpty(), "--database", "a standby has all databases");
+        refuseIf(request.old().walFrom() != null, "--wal-from", "a standby has only the commits of its primary");
+        refuseIf(
+                request.keys().principalKey() != null,
+                "--principal-key",
+                "the primary's rotations of its key reach a standby");
+        return request.asStandby(new Standby(Objects.toString(primary, ""), Objects.toString(slot, "")));
+    }
+
+    static void refuseIf(boolean given, String option, String why) {
+        if (given) {
+            throw new UsageError(option + " does not go with --standby: " + why);
+        }
+    }
+}

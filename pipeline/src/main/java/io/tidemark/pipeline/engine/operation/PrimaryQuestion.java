@@ -1,0 +1,46 @@
+package io.tidemark.pipeline.engine.operation;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.SystemIdentification;
+import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Asks the server that a new standby is to follow which system and timeline it has. The archive alone cannot always tell. */
+final class PrimaryQuestion {
+    private PrimaryQuestion() {}
+
+    /**
+     * Returns the request for that system and timeline, unless the user has named others.
+     *
+     * @param conninfo is read as libpq reads it, because the standby will do the same
+     * @throws TidemarkException if the server cannot be asked
+     */
+    static RestoreRequest ask(CommandContext context, RestoreRequest request, String conninfo) {
+        Map<String, String> words = new TreeMap<>(Conninfo.words(conninfo));
+        words.putIfAbsent("sslmode", System.getenv().getOrDefault("PGSSLMODE", "prefer"));
+        words.putIfAbsent("connect_timeout", "5");
+        PostgresConnection session = await(
+                context.postgres().connect(ConnectionSettings.of(words, System.getenv()), SessionMode.REPLICATION));
+        try {
+            SystemIdentification found = await(session.identifySystem());
+            RestoreRequest ofSystem = request.system() == null
+                    ? request.withSystem(new SystemIdentifier(found.systemIdentifier()))
+                    : request;
+            return request.timeline() == null && request.follow() != RestoreRequest.Follow.CURRENT
+                    ? ofSystem.withTimeline(found.timeline())
+                    : ofSystem;
+        } finally {
+            awaitCleanUp(Duration.ofSeconds(5), session.close());
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.tidemark.pipeline.restore.plan;
+
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.Standby;
+import io.tidemark.pipeline.restore.server.RecoverySettings;
+import io.tidemark.pipeline.restore.server.ServerSetting;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns the settings of a recovery into those of a standby. Pure. */
+record StandbyPlan(Standby standby, Draft draft) {
+    private static final String TIMELINE = "recovery_target_timeline";
+
+    /**
+     * Returns the settings without any target. The connection and the slot are always set, because a backup of a standby has that
+     * standby's own.
+     */
+    List<ServerSetting> settings(RestoreRequest request, String restoreCommand) {
+        requireNoOvershoot();
+        List<ServerSetting> settings =
+                new ArrayList<>(RecoverySettings.of(request, draft.path().timeline(), restoreCommand));
+        if (isNewest()) {
+            settings.replaceAll(
+                    setting -> setting.name().equals(TIMELINE) ? new ServerSetting(TIMELINE, "latest") : setting);
+        }
+        settings.add(new ServerSetting("primary_conninfo", standby.primary()));
+        settings.add(new ServerSetting("primary_slot_name", standby.slot()));
+        return settings;
+    }
+
+    /** PostgreSQL's {@code latest} is the highest number that has a history file, even if that timeline was abandoned. */
+    private boolean isNewest() {
+        return draft.system().inventory().histories().stream()
+                .allMatch(timeline -> timeline.compareTo(draft.path().timeline()) <= 0);
+    }
+
+    /** A recovery gets a target at the fork in this case, but a standby must not have one. See {@link Draft#requiredEnd}. */
+    private void requireNoOvershoot() {
+        draft.requiredEnd().ifPresent(fork -> {
+            throw new RefusedForSafety(
+                    "timeline " + draft.path().timeline().number()
+                            + " has no WAL in the archive yet, and the one before it has WAL after " + fork
+                            + ", where it was left: a standby would replay that, and could never follow the primary",
+                    "run SELECT pg_switch_wal() on the primary, and restore when that segment is archived");
+        });
+    }
+
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        notes.add("the server stays a standby: it replays the archive"
+                + (standby.primary().isEmpty()
+                        ? ", and streams if another program sets its primary"
+                        : ", and then streams from its primary")
+                + ". Once it is promoted, it archives as the origin does");
+        if (!standby.slot().isEmpty()) {
+            notes.add("the primary must have the slot: SELECT pg_create_physical_replication_slot('" + standby.slot()
+                    + "', true)");
+        }
+        if (!isNewest()) {
+            notes.add("the archive has a later timeline than "
+                    + draft.path().timeline().number()
+                    + ", so the standby is bound to this one, and does not follow a failover until you change "
+                    + TIMELINE);
+        }
+        return notes;
+    }
+}
