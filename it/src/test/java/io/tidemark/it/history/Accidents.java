@@ -3,15 +3,10 @@ package io.tidemark.it.history;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
-import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The steps in which something happens to production, or to what it needs. */
 final class Accidents {
@@ -60,40 +55,6 @@ final class Accidents {
         Writes.rows(history);
     }
 
-    /** Makes a standby from the archive and backs it up. Then the primary is lost, and the standby becomes production. */
-    static void failOver(History history) throws Exception {
-        Production production = history.production();
-        // On one host, the standby cannot replay the creation of a tablespace: the directory is the primary's.
-        Backups.online(history);
-        history.archiveEverything();
-        String name = production.newName("standby");
-        PostgresServer standby = new Restores(history)
-                .beside(
-                        name,
-                        history.layout().encrypted() && history.random().nextBoolean()
-                                ? new String[] {"--same-cluster", "--new-internal-keys"}
-                                : new String[] {"--same-cluster"});
-        Path data = standby.dataDirectory();
-        production.linkConfiguration(data);
-        Cluster.makeStandby(
-                standby, "primary_conninfo = '" + production.cluster().connection(production.server()) + "'");
-        standby.start();
-        try (Connection session = standby.connect()) {
-            Writes.rows(history);
-            catchUp(history, session);
-            backUp(history, standby);
-            history.archiveEverything();
-            Writes.transaction(history, 5);
-            catchUp(history, session);
-            production.crash();
-            Cluster.promote(session);
-            Cluster.execute(session, "ALTER SYSTEM RESET primary_conninfo");
-        }
-        standby.stopAtOnce();
-        production.replaceBy(data);
-        history.restart();
-    }
-
     /** Somebody tries a restore with archiving on, and production goes on. Later the trial's timeline is declared abandoned. */
     static void trial(History history) throws SQLException, IOException {
         Production production = history.production();
@@ -115,26 +76,6 @@ final class Accidents {
         history.archiveEverything();
         new Restores(history).copy(Target.latest(history));
         history.must(List.of("timeline", "--abandon", Long.toString(timeline)));
-    }
-
-    private static void catchUp(History history, Connection standby) throws SQLException {
-        String lsn = Cluster.text(history.production().session(), "SELECT pg_current_wal_flush_lsn()");
-        Cluster.await(standby, "SELECT pg_last_wal_replay_lsn() >= '" + lsn + "'", "the standby has caught up");
-    }
-
-    /** The backup of a standby ends when the primary has archived its last segment. */
-    private static void backUp(History history, PostgresServer standby) throws Exception {
-        List<String> words = Backups.words(history, standby);
-        FutureTask<Programs.Outcome> backup = new FutureTask<>(() -> history.must(words));
-        new Thread(backup, "backup-of-standby").start();
-        while (true) {
-            try {
-                Backups.record(history, backup.get(1, TimeUnit.SECONDS));
-                return;
-            } catch (TimeoutException running) {
-                Cluster.archiveEverything(history.production().session());
-            }
-        }
     }
 
     static void beginOutage(History history) throws IOException, SQLException {

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Where recovery ends. Each kind knows its own setting of PostgreSQL; {@link RecoverySettings} adds the settings that all kinds
+ * Where recovery ends. Each kind knows its own setting of PostgreSQL; {@code RecoverySettings} adds the settings that all kinds
  * need. Source: PostgreSQL 17, documentation, "Recovery Target".
  */
 public sealed interface RecoveryTarget {

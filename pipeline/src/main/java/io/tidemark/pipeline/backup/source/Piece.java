@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
-import io.tidemark.pipeline.backup.pack.ChunkWork;
 import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.PagePlan;
@@ -34,7 +33,7 @@ public sealed interface Piece {
     }
 
     /**
-     * A chunk of a file. {@link ChunkWork} adds what was found and how it is to be stored.
+     * A chunk of a file. {@code ChunkWork} adds what was found and how it is to be stored.
      *
      * @param firstPage number of its first page in the file
      * @param length how many bytes were read into the slot
@@ -87,7 +86,7 @@ public sealed interface Piece {
         record Partly(PagePlan plan, int packedLength) implements Storing {}
     }
 
-    /** What {@link ChunkWork} found out about a chunk. */
+    /** What {@code ChunkWork} found out about a chunk. */
     final class Findings {
         static final Findings NONE = new Findings(new Storing.Zeros(), List.of(), new long[0], List.of());
 
