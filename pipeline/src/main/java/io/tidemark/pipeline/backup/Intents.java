@@ -143,7 +143,7 @@ final class Intents {
                 .flatMap(
                         target -> target.objects()
                                 .put(name(again), body(again, now))
-                                .timeout(HEARTBEAT.dividedBy(2), cpu)
+                                .timeout(Duration.ofNanos(HEARTBEAT.toNanos() / 2), cpu)
                                 .onErrorComplete(),
                         AT_ONCE)
                 .then();

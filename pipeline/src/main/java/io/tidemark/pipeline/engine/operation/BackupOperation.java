@@ -293,13 +293,15 @@ public final class BackupOperation {
                 JsonLines.line(out -> out.name("format").value(1).name("label").value(label.value()));
         awaitDone(Flux.fromIterable(opened)
                 .filter(repository -> result.repositories().contains(repository.name()))
-                .flatMap(repository -> SmallDocuments.put(
-                                repository.objects(),
-                                name,
-                                "published",
-                                line,
-                                context.clock().instant())
-                        .timeout(INDEX_PATIENCE, context.cpu())
-                        .onErrorComplete()));
+                .flatMap(
+                        repository -> SmallDocuments.put(
+                                        repository.objects(),
+                                        name,
+                                        "published",
+                                        line,
+                                        context.clock().instant())
+                                .timeout(INDEX_PATIENCE, context.cpu())
+                                .onErrorComplete(),
+                        opened.size()));
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -75,7 +76,7 @@ record SourceTable(String database, String name, List<Member> members, String co
     }
 
     private static SourceTable read(PostgresConnection session, String database, String oid) {
-        List<Member> members = awaitList(session.rows(MEMBERS.formatted(oid))).stream()
+        List<Member> members = awaitList(session.rows(String.format(Locale.ROOT, MEMBERS, oid))).stream()
                 .map(row -> new Member(
                         quoted(value(row, 0)) + "." + quoted(value(row, 1)),
                         value(row, 2),

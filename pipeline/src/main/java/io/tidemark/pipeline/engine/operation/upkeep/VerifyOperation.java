@@ -105,7 +105,7 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
             // Each repository gets an equal part of the time that is left.
             Instant until = end == null
                     ? null
-                    : now.plus(Duration.between(now, end).dividedBy(repositories.size() - all.size()));
+                    : now.plusMillis(Duration.between(now, end).toMillis() / (repositories.size() - all.size()));
             all.add(run(settings, wish, until, total));
         }
         if (wish.backup() != null
