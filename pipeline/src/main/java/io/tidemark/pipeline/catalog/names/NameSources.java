@@ -5,13 +5,13 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
@@ -99,8 +99,9 @@ public final class NameSources {
     /** Returns the rows of the stretch's backup. If they cannot be read, a search still works with the names in the log. */
     List<CatalogChange> stored(Stretch stretch) {
         KeptNames kept = new KeptNames(log.objects(), log.system(), cpu);
-        return awaitOptional(
-                        Mono.justOrEmpty(stretch.backup()).flatMap(kept::of).onErrorComplete(IntegrityFailed.class))
+        return awaitOptional(Mono.justOrEmpty(stretch.backup())
+                        .flatMap(kept::of)
+                        .onErrorComplete(Unreadable::isDamagedOrMissing))
                 .orElse(List.of());
     }
 

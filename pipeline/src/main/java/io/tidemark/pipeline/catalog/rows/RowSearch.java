@@ -23,6 +23,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -142,7 +143,7 @@ public final class RowSearch {
     private Inheritance inheritance(Stretch stretch, Set<Long> databases, Set<String> doubts) {
         try {
             return sources.inheritance(stretch, databases);
-        } catch (IntegrityFailed | ForeignObject | ObjectMissing damaged) {
+        } catch (IntegrityFailed | DamagedObject | ForeignObject | ObjectMissing damaged) {
             doubts.add("the partitions of the table cannot be read from a backup: " + damaged.getMessage());
             return new Inheritance();
         }

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction.Outcome;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
 import java.util.Comparator;
@@ -238,7 +239,7 @@ final class TransactionSearch {
     private RowSearch.Counted counted(TreeSet<Long> xids, Lsn first, Lsn last) {
         try {
             return rows.ofTransaction(xids, first, last);
-        } catch (IntegrityFailed | ForeignObject | KeysFailed | ObjectMissing unreadable) {
+        } catch (IntegrityFailed | DamagedObject | ForeignObject | KeysFailed | ObjectMissing unreadable) {
             return new RowSearch.Counted(List.of(), /* isComplete= */ false);
         }
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
@@ -53,7 +54,11 @@ final class Standings {
 
     static Standing of(List<Standing.Repository> repositories) {
         WalDirectory directory = new WalDirectory(
-                new WaitingWal(3, 3 * (16L << 20), NOW.minusSeconds(42)), 18 * GIB, 100 * GIB, Lsn.parse("0/9000000"));
+                new WaitingWal(3, 3 * (16L << 20), NOW.minusSeconds(42)),
+                18 * GIB,
+                100 * GIB,
+                Lsn.parse("0/9000000"),
+                ArchiverProcess.RUNS);
         Standing.Cluster cluster = new Standing.Cluster(
                 "main",
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0),
