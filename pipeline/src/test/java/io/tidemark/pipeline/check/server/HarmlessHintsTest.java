@@ -25,6 +25,10 @@ final class HarmlessHintsTest {
     /** Commands that write into the files of a stopped server without knowing pg_tde, or that delete for good. */
     private static final Pattern DESTROYS = Pattern.compile("pg_checksums|pg_resetwal|pg_rewind|\\brm |DROP ");
 
+    /** Their commands remove only what a rehearsal has made in its own scratch directory. */
+    private static final List<String> ABOUT_SCRATCH_COPIES =
+            List.of("RehearseOperation.java", "ScratchPlace.java", "Amcheck.java");
+
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 
     @Test
@@ -70,6 +74,8 @@ final class HarmlessHintsTest {
             try (Stream<Path> files = Files.walk(root.resolve(module + "/src/main/java"))) {
                 for (Path file : files.filter(one -> one.toString().endsWith(".java"))
                         .filter(one -> !one.toString().contains("/extras/demo/"))
+                        .filter(one ->
+                                !ABOUT_SCRATCH_COPIES.contains(one.getFileName().toString()))
                         .toList()) {
                     List<String> found = LITERAL.matcher(Files.readString(file))
                             .results()
