@@ -2,6 +2,7 @@ package io.tidemark.sinks;
 
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
+import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -56,6 +57,21 @@ public abstract class ForwardingStore implements ObjectStore {
     @Override
     public Mono<Void> delete(ObjectName name) {
         return store.delete(name);
+    }
+
+    @Override
+    public int deletedAtOnce() {
+        return store.deletedAtOnce();
+    }
+
+    @Override
+    public Mono<Void> deleteAll(List<ObjectName> names) {
+        return store.deleteAll(names);
+    }
+
+    @Override
+    public Mono<Instant> lockedUntil(ObjectName name) {
+        return store.lockedUntil(name);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.tidemark.sinks;
 
 import io.netty.buffer.ByteBuf;
 import java.time.Instant;
+import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -105,6 +106,24 @@ public interface ObjectStore {
      */
     Mono<Void> delete(ObjectName name);
 
+    /** Returns how many objects {@link #deleteAll} deletes with one request; 1 if this store has no such request. */
+    default int deletedAtOnce() {
+        return 1;
+    }
+
+    /**
+     * Deletes objects as {@link #delete} does, in no particular order.
+     *
+     * @param names at most {@link #deletedAtOnce}
+     * @return completes when all names are free. After an error any of the objects may be left. After {@link AccessRefused} or {@link
+     *     StoreUnsuitable}, the caller deletes them one by one to find out which
+     */
+    default Mono<Void> deleteAll(List<ObjectName> names) {
+        return Flux.fromIterable(names)
+                .transform(InTurn.inTurn(this::delete, 1))
+                .then();
+    }
+
     /**
      * Returns what unfinished puts have left behind, such as temporary files and multipart uploads. No other method shows them,
      * but they take up space. Puts that are still running are listed, too.
@@ -137,6 +156,11 @@ public interface ObjectStore {
      * @return fails with {@link ObjectMissing}, {@link AccessRefused}, {@link StoreUnavailable}
      */
     Mono<Void> retain(ObjectName name, Instant until);
+
+    /** Returns until when an object is locked against deletion; empty if it is missing or not locked, or if this store cannot tell. */
+    default Mono<Instant> lockedUntil(ObjectName name) {
+        return Mono.empty();
+    }
 
     /**
      * Returns the rules by which the storage service itself deletes or archives objects of this store.

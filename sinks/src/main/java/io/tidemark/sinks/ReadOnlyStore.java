@@ -1,6 +1,7 @@
 package io.tidemark.sinks;
 
 import java.time.Instant;
+import java.util.List;
 import reactor.core.publisher.Mono;
 
 /** Refuses every call that would change the store, because this process may only read it. */
@@ -27,6 +28,11 @@ public final class ReadOnlyStore extends ForwardingStore {
     @Override
     public Mono<Void> delete(ObjectName name) {
         return refused("delete " + name);
+    }
+
+    @Override
+    public Mono<Void> deleteAll(List<ObjectName> names) {
+        return refused("delete " + names.size() + " objects");
     }
 
     @Override

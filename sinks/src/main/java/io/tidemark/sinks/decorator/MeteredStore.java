@@ -11,6 +11,7 @@ import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoredObject;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -63,6 +64,16 @@ public final class MeteredStore extends ForwardingStore {
     @Override
     public Mono<Void> delete(ObjectName name) {
         return counted(StoreOperation.DELETE, store().delete(name));
+    }
+
+    @Override
+    public Mono<Void> deleteAll(List<ObjectName> names) {
+        return counted(StoreOperation.DELETE, store().deleteAll(names));
+    }
+
+    @Override
+    public Mono<Instant> lockedUntil(ObjectName name) {
+        return counted(StoreOperation.STAT, store().lockedUntil(name));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -120,6 +121,21 @@ public final class RetryingStore extends ForwardingStore {
     @Override
     public Mono<Void> delete(ObjectName name) {
         return one(StoreOperation.DELETE, name.value(), silence -> store().delete(name));
+    }
+
+    @Override
+    public Mono<Void> deleteAll(List<ObjectName> names) {
+        return names.isEmpty()
+                ? Mono.empty()
+                : one(
+                        StoreOperation.DELETE,
+                        names.get(0) + " and " + (names.size() - 1) + " more",
+                        silence -> store().deleteAll(names));
+    }
+
+    @Override
+    public Mono<Instant> lockedUntil(ObjectName name) {
+        return one(StoreOperation.STAT, name.value(), silence -> store().lockedUntil(name));
     }
 
     @Override

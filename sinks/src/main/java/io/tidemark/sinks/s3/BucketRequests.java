@@ -3,7 +3,11 @@ package io.tidemark.sinks.s3;
 import static io.tidemark.sinks.s3.S3Requests.QUICK;
 import static io.tidemark.sinks.s3.S3Requests.within;
 
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.LockRule;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.s3.S3Failure.Request;
 import java.util.List;
@@ -13,6 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.IntelligentTieringConfiguration;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
@@ -22,6 +27,8 @@ import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.ListPartsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -194,5 +201,36 @@ final class BucketRequests {
                                 .requestPayer(requests.payer())
                                 .overrideConfiguration(within(QUICK)),
                         ReadObject.transformer()));
+    }
+
+    /** Deletes up to a thousand objects. An answer with status 200 names those that were not deleted. */
+    Mono<Void> deleteAll(List<ObjectName> names) {
+        List<ObjectIdentifier> keys = names.stream()
+                .map(name -> ObjectIdentifier.builder().key(requests.key(name)).build())
+                .toList();
+        return requests.call(
+                        new Request(
+                                "s3:DeleteObject",
+                                requests.where(keys.get(0).key()) + " and " + (keys.size() - 1) + " more"),
+                        () -> client.deleteObjects(request -> request.bucket(bucket)
+                                .delete(all -> all.objects(keys).quiet(true))
+                                .requestPayer(requests.payer())
+                                .overrideConfiguration(S3Requests.within(S3Requests.QUICK).toBuilder()
+                                        // Many other stores than Amazon's take no other checksum here.
+                                        .addPlugin(LegacyMd5Plugin.create())
+                                        .build())))
+                .flatMapIterable(answer -> answer.errors())
+                .filter(error -> !"NoSuchKey".equals(error.code()))
+                .next()
+                .flatMap(error -> Mono.error(notDeleted(error)));
+    }
+
+    private StoreException notDeleted(S3Error error) {
+        String said = "DeleteObjects " + requests.where(String.valueOf(error.key())) + ": " + error.code();
+        return switch (String.valueOf(error.code())) {
+            case "SlowDown" -> StoreUnavailable.slowDown(said, null);
+            case "InternalError", "ServiceUnavailable" -> new StoreUnavailable(said, null);
+            default -> new AccessRefused(said, null);
+        };
     }
 }

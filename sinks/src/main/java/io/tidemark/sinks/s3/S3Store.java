@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -45,6 +46,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  */
 public final class S3Store implements ObjectStore {
     private static final int CONCURRENCY = 16;
+    /** The limit of DeleteObjects. */
+    private static final int DELETED_AT_ONCE = 1000;
+
     private static final int RANGE_NOT_SATISFIABLE = 416;
 
     private final S3Requests requests;
@@ -263,6 +267,21 @@ public final class S3Store implements ObjectStore {
     @Override
     public Mono<Void> delete(ObjectName name) {
         return requests.delete(name);
+    }
+
+    @Override
+    public int deletedAtOnce() {
+        return DELETED_AT_ONCE;
+    }
+
+    @Override
+    public Mono<Void> deleteAll(List<ObjectName> names) {
+        return names.isEmpty() ? Mono.empty() : bucket.deleteAll(names);
+    }
+
+    @Override
+    public Mono<Instant> lockedUntil(ObjectName name) {
+        return requests.head(name).mapNotNull(HeadObjectResponse::objectLockRetainUntilDate);
     }
 
     @Override

@@ -479,6 +479,21 @@ public abstract class ObjectStoreContract {
         assertThat(put("a/b", bytes("again"))).isEqualTo(PutOutcome.CREATED);
     }
 
+    @Test
+    public void deleteAll_removesTheseObjects_andAbsentOnesAreFine() {
+        put("a/b", bytes("x"));
+        put("a/c", bytes("y"));
+        put("d", bytes("z"));
+
+        Flux.just("a/b", "no/such", "d")
+                .map(ObjectName::of)
+                .buffer(store.deletedAtOnce())
+                .flatMap(store::deleteAll, 1)
+                .blockLast(PATIENCE);
+
+        assertThat(names("")).containsExactly("a/c");
+    }
+
     // Leftovers and locks.
 
     @Test

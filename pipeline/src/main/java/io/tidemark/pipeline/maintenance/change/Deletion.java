@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,8 @@ import reactor.core.publisher.Mono;
  */
 public final class Deletion {
     private static final int AT_ONCE = 8;
+    /** Amazon S3 counts each deleted object as a request, and allows 3500 a second for one prefix. */
+    private static final int REQUESTS_OF_MANY = 2;
 
     private final Repository repository;
     private final RunMode mode;
@@ -37,7 +40,31 @@ public final class Deletion {
 
     /** Deletes the objects, several at a time, and waits until that is done. */
     public void delete(Flux<StoredObject> listed) {
-        awaitDone(listed.flatMap(object -> deleting(object, List.of()), AT_ONCE));
+        int together = mode.isDryRun() ? 1 : repository.store().deletedAtOnce();
+        awaitDone(
+                together == 1
+                        ? oneByOne(listed)
+                        : listed.buffer(together).flatMap(this::together, REQUESTS_OF_MANY, 1));
+    }
+
+    private Mono<Void> oneByOne(Flux<StoredObject> listed) {
+        return listed.flatMap(object -> deleting(object, List.of()), AT_ONCE).then();
+    }
+
+    /** If the store refuses some of the objects, or does not know such a request, single requests find out what can be deleted. */
+    private Mono<Void> together(List<StoredObject> many) {
+        return repository
+                .store()
+                .deleteAll(many.stream().map(StoredObject::name).toList())
+                .then(Mono.<Void>fromRunnable(() -> many.forEach(this::count)))
+                .onErrorResume(
+                        why -> why instanceof AccessRefused || why instanceof StoreUnsuitable,
+                        why -> oneByOne(Flux.fromIterable(many)));
+    }
+
+    private void count(StoredObject object) {
+        objects.incrementAndGet();
+        bytes.addAndGet(object.sizeBytes());
     }
 
     /** Returns the work that deletes one object and then the objects that belong to it. Only the first object is counted. */
@@ -47,10 +74,7 @@ public final class Deletion {
                 : Flux.just(object.name())
                         .concatWith(Flux.fromIterable(companions))
                         .transform(inTurn(repository.store()::delete, 1));
-        return work.then(Mono.<Void>fromRunnable(() -> {
-                    objects.incrementAndGet();
-                    bytes.addAndGet(object.sizeBytes());
-                }))
+        return work.then(Mono.<Void>fromRunnable(() -> count(object)))
                 .onErrorResume(AccessRefused.class, why -> noted(object.name(), why));
     }
 

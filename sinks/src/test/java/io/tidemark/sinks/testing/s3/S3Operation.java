@@ -9,6 +9,7 @@ public enum S3Operation {
     GET_OBJECT,
     HEAD_OBJECT,
     DELETE_OBJECT,
+    DELETE_OBJECTS,
     LIST_OBJECTS_V2,
     CREATE_MULTIPART_UPLOAD,
     UPLOAD_PART,
@@ -52,6 +53,9 @@ public enum S3Operation {
     }
 
     private static S3Operation ofBucket(String method, Map<String, String> query) {
+        if (method.equals("POST") && query.containsKey("delete")) {
+            return DELETE_OBJECTS;
+        }
         if (method.equals("HEAD")) {
             return HEAD_BUCKET;
         }

@@ -44,6 +44,7 @@ final class Service implements Exchange.Performer {
             case COPY_OBJECT -> copy(bucket, request);
             case GET_OBJECT, HEAD_OBJECT -> get(bucket.find(request.key()), request);
             case DELETE_OBJECT -> delete(bucket, request);
+            case DELETE_OBJECTS -> deleteAll(bucket, new String(body, StandardCharsets.UTF_8));
             case LIST_OBJECTS_V2 -> list(bucket, request);
             case CREATE_MULTIPART_UPLOAD -> create(bucket, request);
             case UPLOAD_PART -> part(bucket, request, body);
@@ -137,6 +138,20 @@ final class Service implements Exchange.Performer {
     private static S3Answer delete(Bucket bucket, S3Request request) {
         bucket.delete(request.key());
         return S3Answer.of(204);
+    }
+
+    /** Refuses keys that end with "undeletable", as a policy would. */
+    private static S3Answer deleteAll(Bucket bucket, String body) {
+        StringBuilder errors = new StringBuilder();
+        for (int at = body.indexOf("<Key>"); at >= 0; at = body.indexOf("<Key>", at + 1)) {
+            String key = Xml.element(body.substring(at), "Key");
+            if (key.endsWith("undeletable")) {
+                errors.append("<Error><Key>").append(Xml.text(key)).append("</Key><Code>AccessDenied</Code></Error>");
+            } else {
+                bucket.delete(key);
+            }
+        }
+        return S3Answer.xml(200, "<DeleteResult>" + errors + "</DeleteResult>");
     }
 
     private static S3Answer list(Bucket bucket, S3Request request) {
