@@ -68,11 +68,16 @@ done
 # With the classes for newer releases, zstd-jni generates 31 stubs at each start, which no class-data archive can hold.
 options="$options -Djdk.util.jar.enableMultiRelease=false"
 [ "$newest" -lt 24 ] || options="$options --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+# The daemon has 16 MiB of heap for each processor, 128 MiB at least. Java takes less than that limit where memory is short.
+heap='-Xmx128m -XX:MaxDirectMemorySize=160m'
+if [ "$verb" = daemon ] && processors=$(nproc 2>/dev/null) && [ "$processors" -gt 8 ]; then
+    heap="-XX:ErgoHeapSizeLimit=$((processors * 16))m -XX:MaxRAMPercentage=25 -XX:MaxDirectMemorySize=$((processors * 20))m"
+fi
 case $verb in
     archive-push | archive-get) options="$options -Xmx96m" ;;
     # The daemon runs all the time, so it uses little memory: it reuses its buffers, and gives back unused heap.
     # Netty would make two pools of buffers for each processor, and each takes 4 MiB at least.
-    daemon) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m -Xmx128m -XX:MaxNewSize=24m -XX:MaxDirectMemorySize=160m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
+    daemon) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m $heap -XX:MaxNewSize=24m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
     *) options="$options -XX:MaxRAMPercentage=25" ;;
 esac
 # By default the C library keeps the memory that the compression library has released, separately for each thread.

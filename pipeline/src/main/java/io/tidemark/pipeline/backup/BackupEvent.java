@@ -45,6 +45,11 @@ public final class BackupEvent {
             Severity.WARN,
             "the backup starts again as a full one, because data of the earlier backup cannot be read");
 
+    public static final EventKind WORKERS_IDLE = new EventKind(
+            "TM-BAC-013",
+            Severity.INFO,
+            "limits.memory is too small to keep all workers busy: more of it makes this backup faster");
+
     private BackupEvent() {}
 
     /** Reports that the backup waits for the server's checkpoint, because nothing else is visible until that is written. */

@@ -148,7 +148,11 @@ public final class BackupRun implements AutoCloseable {
     Mono<Void> store(BackedUpCluster origin, Flux<? extends Piece> pieces) {
         return chooseParent(origin)
                 .thenMany(packs(pieces))
-                .transform(inTurn(pack -> upload(pack).then(intents.keep())))
+                .flatMap(this::upload, settings.uploads(), 1)
+                .transform(inTurn(stored -> {
+                    packs.add(stored);
+                    return intents.keep();
+                }))
                 .then(Mono.fromRunnable(detector::requireRightKeys));
     }
 
@@ -237,7 +241,7 @@ public final class BackupRun implements AutoCloseable {
                         parts.events().report(Event.of(BackupEvent.GOES_ON).with("backup", interrupted)));
     }
 
-    /** Packs as they become full: one is filled while the one before is uploaded. */
+    /** Packs as they become full: one is filled while those before are uploaded. */
     private Flux<NewPack> packs(Flux<? extends Piece> pieces) {
         Tally tally = new Tally();
         return pieces.map(tally::<Piece>enter)
@@ -279,12 +283,11 @@ public final class BackupRun implements AutoCloseable {
         }
     }
 
-    private Mono<Void> upload(NewPack pack) {
+    private Mono<ManifestLine.Pack> upload(NewPack pack) {
         return Mono.using(
                 () -> pack,
                 held -> targets.put(ObjectNames.pack(system, label, held.number()), held.body(), TargetSet::requireOurs)
-                        .then(Mono.fromRunnable(
-                                () -> packs.add(new ManifestLine.Pack(held.number(), label, held.objectLength())))),
+                        .thenReturn(new ManifestLine.Pack(held.number(), label, held.objectLength())),
                 NewPack::release);
     }
 

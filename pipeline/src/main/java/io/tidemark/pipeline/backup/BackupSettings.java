@@ -9,29 +9,39 @@ import java.nio.file.Path;
  *
  * @param level compression level of Zstandard, 1 to 19
  * @param chunksInFlight how many chunks are read, checked and compressed at the same time; each takes 2 MiB
- * @param packBytes size at which a pack is finished; two packs are in memory at a time, outside the heap
+ * @param packBytes size at which a pack is finished
+ * @param uploads how many packs are uploaded at the same time; they and one more are in memory, outside the heap
  * @param sortBytes how many bytes of a manifest are sorted at a time, on the heap; ours and the server's each take that much
  * @param spillDirectory where the rest of a long manifest waits, encrypted under a key that only this process has
  * @param tool name and version of this program, stored with each object
  */
 public record BackupSettings(
-        int level, int chunksInFlight, long packBytes, int sortBytes, Path spillDirectory, String tool) {
+        int level, int chunksInFlight, long packBytes, int uploads, int sortBytes, Path spillDirectory, String tool) {
     /** The usual size of a pack. */
     public static final long PACK_BYTES = 64L << 20;
+
+    /** One upload keeps up with this many workers. */
+    private static final int FEW_WORKERS = 2;
 
     private static final int MOST_SORT_BYTES = 8 << 20;
     private static final long LEAST_PACK_BYTES = 4L << 20;
 
     public BackupSettings {
-        if (level < 1 || level > 19 || chunksInFlight < 1 || packBytes < 1 || sortBytes < 1) {
+        if (level < 1 || level > 19 || chunksInFlight < 1 || packBytes < 1 || uploads < 1 || sortBytes < 1) {
             throw new IllegalArgumentException("no settings for a backup: level " + level + ", " + chunksInFlight
                     + " chunks in flight, packs of " + packBytes + " bytes");
         }
     }
 
+    /** Settings that upload one pack at a time. */
+    public BackupSettings(
+            int level, int chunksInFlight, long packBytes, int sortBytes, Path spillDirectory, String tool) {
+        this(level, chunksInFlight, packBytes, 1, sortBytes, spillDirectory, tool);
+    }
+
     /**
-     * Returns settings that fit into a memory budget. In sixteenths of it, each of the two packs gets four, the chunks three,
-     * sorting one, and the index of the earlier backup one. The other three are for {@linkplain #partBytes uploads}.
+     * Returns settings that fit into a memory budget. In sixteenths of it, the packs get eight, the chunks three, sorting one, and the index of
+     * the earlier backup one. The other three are for {@linkplain #partBytes uploads}.
      *
      * @param memoryBytes for all buffers together
      */
@@ -39,10 +49,14 @@ public record BackupSettings(
         // For two chunks that are worked on, a third one is being read.
         long chunkBytes = ChunkSlot.BYTES * 3L / 2 + Compress.extraBytes(level);
         long chunks = Math.max(2, memoryBytes / 16 * 3 / chunkBytes);
+        long ofPacks = memoryBytes / 2;
+        // With many workers, smaller packs are better than waiting for one upload.
+        long packBytes = Math.max(LEAST_PACK_BYTES, Math.min(PACK_BYTES, ofPacks / (workers > FEW_WORKERS ? 4 : 2)));
         return new BackupSettings(
                 level,
                 (int) Math.min(2L * workers, chunks),
-                Math.max(LEAST_PACK_BYTES, Math.min(PACK_BYTES, memoryBytes / 4)),
+                packBytes,
+                (int) Math.max(1, Math.min(2L * workers, ofPacks / packBytes - 1)),
                 (int) Math.min(MOST_SORT_BYTES, memoryBytes / 32),
                 spillDirectory,
                 tool);

@@ -59,7 +59,7 @@ final class Intents {
     private @Nullable Intent last;
     private boolean withdrawn;
 
-    // Used by one thread at a time, because packs are stored one after the other.
+    // Used by one thread at a time, because finished uploads are taken one after the other.
 
     private @Nullable BackupLabel parent;
     private List<BackupLabel> uses = List.of();

@@ -122,10 +122,8 @@ final class ConfiguredStores implements Stores {
 
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
     private long partBytes() {
-        long all = occasion == Occasion.COMMAND
-                ? BackupSettings.partBytes(
-                        MemoryBudget.bytesWithin(configuration.get().limits()))
-                : MemoryBudget.PARTS_OF_WAL;
+        long budget = MemoryBudget.bytesWithin(configuration.get().limits());
+        long all = occasion == Occasion.COMMAND ? BackupSettings.partBytes(budget) : MemoryBudget.partsOfWal(budget);
         return PartMemory.share(all, configuration.get().buckets().size());
     }
 

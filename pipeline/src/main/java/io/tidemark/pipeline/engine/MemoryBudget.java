@@ -15,8 +15,7 @@ import reactor.core.publisher.Sinks;
  * the order in which it has asked. Work ahead of time takes what is free, or is left out. May be used from any thread.
  */
 public final class MemoryBudget {
-    /** For the parts of uploads of WAL, in all buckets together. They are on the heap, of which the daemon has 128 MiB. */
-    public static final long PARTS_OF_WAL = 48L << 20;
+    private static final long LEAST_PARTS_OF_WAL = 48L << 20;
 
     private final long total;
     private final Deque<Lease> waiting = new ArrayDeque<>();
@@ -63,6 +62,11 @@ public final class MemoryBudget {
     /** Returns the memory for buffers: as much as is configured, but not more than the machine or the control group has. */
     public static long bytesWithin(Limits limits) {
         return Math.min(limits.memoryBytes(), BufferMemory.here());
+    }
+
+    /** Returns the memory for the parts of uploads of WAL, in all buckets together. They are on the heap, of which they take half of a budget. */
+    public static long partsOfWal(long budget) {
+        return Math.max(LEAST_PARTS_OF_WAL, budget / 2);
     }
 
     public long total() {

@@ -22,6 +22,7 @@ import io.tidemark.pipeline.restore.directory.StoppedCluster;
 import io.tidemark.pipeline.restore.files.ChunkReader;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.FileRestorer;
+import io.tidemark.pipeline.restore.files.PackOrder;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoredKeyFiles;
@@ -302,18 +303,24 @@ final class Restoration {
      */
     private Mono<Void> restoreFiles() {
         return Mono.when(
-                restoreFiles(file -> file.size() <= SMALL_BYTES, SMALL_FILES_IN_FLIGHT, SMALL_FILES_SYNCED),
-                restoreFiles(file -> file.size() > SMALL_BYTES, reading.parallel(), 1));
+                restoreFiles(
+                        PackOrder.of(files(file -> file.size() <= SMALL_BYTES), reading),
+                        SMALL_FILES_IN_FLIGHT,
+                        SMALL_FILES_SYNCED),
+                restoreFiles(files(file -> file.size() > SMALL_BYTES), reading.parallel(), 1));
     }
 
-    private Mono<Void> restoreFiles(Predicate<StoredFile> which, int inFlight, int syncedTogether) {
+    private Flux<StoredFile> files(Predicate<StoredFile> which) {
         return manifest()
                 .filter(line -> line instanceof StoredFile)
                 .cast(StoredFile.class)
                 .filter(file -> plan.survey().isRestored(file)
                         && which.test(file)
-                        && !plan.old().files().covers(file.path()))
-                .flatMap(this::restoreFile, inFlight, inFlight)
+                        && !plan.old().files().covers(file.path()));
+    }
+
+    private Mono<Void> restoreFiles(Flux<StoredFile> which, int inFlight, int syncedTogether) {
+        return which.flatMap(this::restoreFile, inFlight, inFlight)
                 .buffer(syncedTogether)
                 .transform(inTurn(this::sync, 1))
                 .then();

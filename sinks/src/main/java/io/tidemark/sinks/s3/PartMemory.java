@@ -10,7 +10,10 @@ import java.util.List;
  * waits for its turn if there is no room, and pages are reused. Any thread may use it.
  */
 public final class PartMemory {
-    /** The most bytes that all parts may take together. */
+    /** Enough for a part of the usual size on each connection of a bucket. */
+    private static final long MOST_BYTES = 2L << 30;
+
+    /** Enough for two parts of the greatest size. */
     public static final long BYTES = 64L << 20;
 
     static final int PAGE_BYTES = 256 << 10;
@@ -26,9 +29,9 @@ public final class PartMemory {
         this.free = bytes;
     }
 
-    /** Returns how much each of several buckets gets of some memory, of which at most {@link #BYTES} are used. */
+    /** Returns how much each of several buckets gets of some memory. */
     public static long share(long bytes, int buckets) {
-        return Math.min(bytes, BYTES) / Math.max(1, buckets);
+        return Math.min(bytes, MOST_BYTES) / Math.max(1, buckets);
     }
 
     /** Receives a part once there is room for it. */

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.s3.S3Configuration;
  */
 public final class S3Connection implements AutoCloseable {
     private static final int LOOPS = 2;
-    private static final int CONNECTIONS = 64;
+    private static final int CONNECTIONS = 256;
     private static final int WAITING_FOR_A_CONNECTION = 10_000;
     private static final Duration NOTHING_MOVES = Duration.ofSeconds(30);
     private static final Duration CONNECTING = Duration.ofSeconds(10);

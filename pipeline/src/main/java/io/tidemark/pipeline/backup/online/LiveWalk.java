@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists the entries of a running server's data directory that belong to a backup. A directory comes before its content. Entries
  * that disappear meanwhile are skipped, because replay removes them from a copy too. {@link LeftOut} says what is left out;
- * {@code pg_control} is missing too, because it is read last. Only one directory a level is open at a time. Blocks on files;
+ * {@code pg_control} is missing too, because it is read last. Blocks on files;
  * for one thread at a time.
  *
  * <p>Source: PostgreSQL 17, {@code sendDir} (src/backend/backup/basebackup.c).
@@ -72,7 +72,7 @@ public final class LiveWalk implements AutoCloseable {
             OpenDirectory level = levels.peek();
             Path onDisk = level.next();
             if (onDisk == null) {
-                levels.pop().close();
+                levels.pop();
                 continue;
             }
             SourceEntry entry = visit(level.pathOf(onDisk), onDisk);
@@ -84,10 +84,8 @@ public final class LiveWalk implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        while (!levels.isEmpty()) {
-            levels.pop().close();
-        }
+    public void close() {
+        levels.clear();
     }
 
     private @Nullable SourceEntry visit(FilePath path, Path onDisk) throws IOException {

@@ -5,34 +5,56 @@ import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A directory that is read entry by entry. Blocks on files; for one thread at a time. */
-public final class OpenDirectory implements AutoCloseable {
-    private final @Nullable FilePath path;
-    private final Iterator<Path> entries;
-    private final @Nullable DirectoryStream<Path> stream;
+/**
+ * A directory that is read entry by entry, in the order of the names' bytes. That is the order of a manifest, so small files that are
+ * neighbours there are neighbours in a pack too, and a restore reads many with one request. A very large directory is listed several times,
+ * each time for the next names, so that memory has a limit. Blocks on files; for one thread at a time.
+ */
+public final class OpenDirectory {
+    /** A name takes about 60 bytes. */
+    private static final int NAMES_AT_ONCE = 1 << 16;
 
-    private OpenDirectory(@Nullable FilePath path, Iterator<Path> entries, @Nullable DirectoryStream<Path> stream) {
+    private final @Nullable FilePath path;
+    private final Path directory;
+    private final int atOnce;
+    private Iterator<Path> names = Collections.emptyIterator();
+    /** The last name of the present listing if others follow it; otherwise null. */
+    private @Nullable Path goesOnAfter;
+
+    private OpenDirectory(@Nullable FilePath path, Path directory, int atOnce) {
         this.path = path;
-        this.entries = entries;
-        this.stream = stream;
+        this.directory = directory;
+        this.atOnce = atOnce;
     }
 
     /** @param path the directory's path in the backup; null for the data directory itself */
-    // Closed by close(), which every walk calls.
-    @SuppressWarnings("StreamResourceLeak")
     public static OpenDirectory open(@Nullable FilePath path, Path directory) throws IOException {
-        DirectoryStream<Path> stream = Files.newDirectoryStream(directory);
-        return new OpenDirectory(path, stream.iterator(), stream);
+        // A large heap saves listings: it lends a 64th of itself.
+        return open(path, directory, (int)
+                Math.max(NAMES_AT_ONCE, Math.min(1 << 20, Runtime.getRuntime().maxMemory() / 64 / 120)));
+    }
+
+    static OpenDirectory open(@Nullable FilePath path, Path directory, int atOnce) throws IOException {
+        OpenDirectory opened = new OpenDirectory(path, directory, atOnce);
+        opened.list(null);
+        return opened;
     }
 
     /** Returns a directory that seems to have this entry only. */
     public static OpenDirectory ofOne(FilePath path, Path entry) {
-        return new OpenDirectory(path, List.of(entry).iterator(), null);
+        Path absolute = entry.toAbsolutePath();
+        OpenDirectory one = new OpenDirectory(path, absolute, 1);
+        // Resolving an absolute path returns that path.
+        one.names = List.of(absolute).iterator();
+        return one;
     }
 
     /** Returns the path that an entry has in the backup. */
@@ -44,17 +66,36 @@ public final class OpenDirectory implements AutoCloseable {
     /** Returns the next entry; null at the end. */
     @Nullable
     public Path next() throws IOException {
-        try {
-            return entries.hasNext() ? entries.next() : null;
+        if (!names.hasNext() && goesOnAfter != null) {
+            try {
+                list(goesOnAfter);
+            } catch (NoSuchFileException dropped) {
+                return null;
+            }
+        }
+        return names.hasNext() ? directory.resolve(names.next()) : null;
+    }
+
+    private void list(@Nullable Path after) throws IOException {
+        List<Path> found = new ArrayList<>();
+        Path last = null;
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                Path name = entry.getFileName();
+                if ((after == null || name.compareTo(after) > 0) && (last == null || name.compareTo(last) < 0)) {
+                    found.add(name);
+                    if (found.size() == 2 * atOnce) {
+                        Collections.sort(found);
+                        found.subList(atOnce, found.size()).clear();
+                        last = found.get(atOnce - 1);
+                    }
+                }
+            }
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (stream != null) {
-            stream.close();
-        }
+        // A name that is removed and made again during the listing may come twice.
+        names = found.stream().sorted().distinct().iterator();
+        goesOnAfter = last;
     }
 }

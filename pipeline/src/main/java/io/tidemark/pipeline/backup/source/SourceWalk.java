@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * Lists the entries of a stopped data directory that belong to a backup. A directory comes before its content; otherwise the
- * order is that of the file system. Only one directory a level is open at a time. {@link LeftOut} says what is left out.
+ * order is that of the names. {@link LeftOut} says what is left out.
  */
 public final class SourceWalk implements AutoCloseable {
     private static final FilePath WAL = FilePath.of("pg_wal");
@@ -55,7 +55,7 @@ public final class SourceWalk implements AutoCloseable {
             OpenDirectory level = levels.peek();
             Path entry = level.next();
             if (entry == null) {
-                levels.pop().close();
+                levels.pop();
                 continue;
             }
             Optional<SourceEntry> found = visit(level, entry);
@@ -67,10 +67,8 @@ public final class SourceWalk implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        while (!levels.isEmpty()) {
-            levels.pop().close();
-        }
+    public void close() {
+        levels.clear();
     }
 
     private Optional<SourceEntry> visit(OpenDirectory level, Path onDisk) throws IOException {

@@ -183,7 +183,8 @@ public final class BucketSettings {
             "8MiB",
             Disclosure.OPEN,
             "Objects up to this size are uploaded in one request, longer ones in parts of this size. After each thousand parts the"
-                    + " size doubles, up to 32 MiB. All parts that are under way use at most 64 MiB of memory, and less if limits.memory is small.",
+                    + " size doubles, up to 32 MiB. All parts that are under way use at most three sixteenths of limits.memory,"
+                    + " and in the daemon half of its memory.",
             "8MiB");
 
     public static final List<Setting<?>> ALL = List.of(

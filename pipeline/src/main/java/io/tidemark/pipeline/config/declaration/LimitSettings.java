@@ -14,7 +14,8 @@ public final class LimitSettings {
             "256MiB",
             Disclosure.OPEN,
             "The most memory that the buffers of a backup or a restore use together, however many workers and files there are."
-                    + " Each scheduled backup is a process of its own with this limit. The daemon itself archives with at most 96 MiB.",
+                    + " Each scheduled backup is a process of its own with this limit. The daemon itself archives with at most 96 MiB, or"
+                    + " 12 MiB for each processor if that is more. A backup needs 32 MiB for each worker to keep all of them busy.",
             "256MiB");
 
     public static final Setting<Integer> WORKERS = new Setting<>(

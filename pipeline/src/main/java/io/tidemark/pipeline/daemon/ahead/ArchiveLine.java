@@ -3,12 +3,15 @@ package io.tidemark.pipeline.daemon.ahead;
 import io.tidemark.pipeline.stage.FileStamp;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -33,6 +36,9 @@ final class ArchiveLine implements Disposable {
      */
     private static final long ASKED_LATELY_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
+    /** How many files may be stored or under way that PostgreSQL has not asked for yet. This limits the work after each file. */
+    private static final int MOST_AHEAD = 128;
+
     private final Path dataDirectory;
     private final ReadyFiles ready;
     private final BiFunction<Path, Mono<Void>, Mono<Void>> archiver;
@@ -42,6 +48,12 @@ final class ArchiveLine implements Disposable {
     private final Disposable.Swap looking = Disposables.swap();
     /** Held while a file is begun, so that files ask for memory in their order. Otherwise later ones could take all of it. */
     private final Object beginning = new Object();
+
+    /** The rest of the last listing, so that a backlog is listed and sorted once. Guarded by itself. */
+    private final Deque<String> listed = new ArrayDeque<>();
+
+    /** Set when a file has failed: the next listing begins with that file again. */
+    private final AtomicBoolean listAgain = new AtomicBoolean();
 
     /** Until when files are archived ahead. PostgreSQL may have been told not to archive any more. */
     private long goesAheadUntil;
@@ -164,6 +176,7 @@ final class ArchiveLine implements Disposable {
             } else {
                 passages.remove(passage.name, passage);
                 goesAheadUntil = 0;
+                listAgain.set(true);
             }
         }
         if (failure == null) {
@@ -182,28 +195,74 @@ final class ArchiveLine implements Disposable {
     }
 
     private void begin() {
-        try {
-            List<String> names = ready.names();
-            forgetAllBut(Set.copyOf(names));
-            // Taken after the listing, so it is not older than any of these files.
-            ServerStamp server = ServerStamp.of(dataDirectory);
-            for (String name : names) {
-                if (!mayGoAhead(server)) {
-                    return;
+        synchronized (listed) {
+            try {
+                forgetNoted();
+                boolean fresh = false;
+                while (mayGoAhead(ServerStamp.of(dataDirectory))) {
+                    if (listAgain.getAndSet(false) || (listed.isEmpty() && !fresh)) {
+                        // The server is looked at again after the listing, so what is known of it is not older than any
+                        // of these files.
+                        list();
+                        fresh = true;
+                    } else if (!beginNext()) {
+                        return;
+                    }
                 }
+            } catch (IOException | RuntimeException notNow) {
+                // PostgreSQL asks for each file itself, and gets the failure then.
+                listAgain.set(true);
+            }
+        }
+    }
+
+    private void list() throws IOException {
+        List<String> names = ready.names();
+        forgetAllBut(Set.copyOf(names));
+        listed.clear();
+        listed.addAll(names);
+    }
+
+    /** Begins the next listed file that is not begun yet. Returns false if the listing was used up before. */
+    private boolean beginNext() throws IOException {
+        if (listed.isEmpty()) {
+            return false;
+        }
+        for (String name = listed.poll(); name != null; name = listed.poll()) {
+            if (!isBegun(name) && ready.has(name)) {
                 Path file = Path.of("pg_wal", name);
                 passage(name, FileStamp.of(dataDirectory.resolve(file)), file);
+                break;
             }
-        } catch (IOException | RuntimeException notNow) {
-            // PostgreSQL asks for each file itself, and gets the failure then.
-            return;
         }
+        return true;
+    }
+
+    private synchronized boolean isBegun(String name) {
+        return passages.containsKey(name);
+    }
+
+    /** Forgets the first stored files, as far as PostgreSQL has taken note of them. It does so in their order. */
+    private void forgetNoted() {
+        for (Passage first = firstStored(); first != null && !ready.has(first.name); first = firstStored()) {
+            synchronized (this) {
+                passages.remove(first.name, first);
+            }
+        }
+    }
+
+    private synchronized @Nullable Passage firstStored() {
+        return passages.values().stream()
+                .filter(passage -> !passage.isUnderWay())
+                .findFirst()
+                .orElse(null);
     }
 
     private synchronized boolean mayGoAhead(ServerStamp server) {
         return server.equals(asker)
                 && goesAheadUntil > files.now(TimeUnit.MILLISECONDS)
                 && !disposed
+                && passages.size() < Math.max(MOST_AHEAD, most)
                 && underWay() < most;
     }
 

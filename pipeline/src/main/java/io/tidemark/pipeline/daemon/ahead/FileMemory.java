@@ -28,7 +28,7 @@ final class FileMemory {
             bytes += STAGES + Compress.extraBytes(configuration.compression().level());
             if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
                 long share = PartMemory.share(
-                        MemoryBudget.PARTS_OF_WAL, configuration.buckets().size());
+                        MemoryBudget.partsOfWal(budget), configuration.buckets().size());
                 long parts = Math.max(1, share / bucket.s3().partBytes());
                 bytes += bucket.s3().partBytes();
                 forItsTurn = Math.max(forItsTurn, budget / (parts + 1) + 1);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The files that PostgreSQL wants archived, in the order in which it asks for them: history files first, then by name. Source:
@@ -21,9 +22,20 @@ final class ReadyFiles {
     private static final String SUFFIX = ".ready";
 
     private final Path directory;
+    private final AtomicLong sorted = new AtomicLong();
 
     ReadyFiles(Path dataDirectory) {
         this.directory = dataDirectory.resolve("pg_wal/archive_status");
+    }
+
+    /** Returns whether PostgreSQL still wants the file archived. Blocks. */
+    boolean has(String name) {
+        return Files.exists(directory.resolve(name + SUFFIX));
+    }
+
+    /** Returns how many entries all listings together have sorted. */
+    long sorted() {
+        return sorted.get();
     }
 
     Path directory() {
@@ -45,6 +57,7 @@ final class ReadyFiles {
             throw e.getCause();
         }
         names.sort(ORDER);
+        sorted.addAndGet(names.size());
         return names;
     }
 }

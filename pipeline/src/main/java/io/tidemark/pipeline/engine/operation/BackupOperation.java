@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.backup.BackupEvent;
 import io.tidemark.pipeline.backup.BackupParts;
 import io.tidemark.pipeline.backup.BackupPlan;
 import io.tidemark.pipeline.backup.BackupResult;
@@ -32,6 +33,7 @@ import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.MemoryBudget;
+import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
@@ -240,12 +242,20 @@ public final class BackupOperation {
 
     private BackupSettings settings() {
         Configuration configuration = context.configuration();
-        return BackupSettings.within(
+        BackupSettings settings = BackupSettings.within(
                 MemoryBudget.bytesWithin(configuration.limits()),
                 configuration.limits().workers(),
                 configuration.compression().level(),
                 spill,
                 "tidemark " + ProductVersion.text());
+        int workers = configuration.limits().workers();
+        if (settings.chunksInFlight() < workers) {
+            context.events()
+                    .report(Event.of(BackupEvent.WORKERS_IDLE)
+                            .with("workers", workers)
+                            .with("busy", settings.chunksInFlight()));
+        }
+        return settings;
     }
 
     private Finished finished(BackupResult result) {

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.maintenance.repair;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -14,30 +13,22 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.maintenance.change.Remarks;
-import io.tidemark.sinks.AccessRefused;
-import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * For a store that locks objects against deletion: extends the lock of everything that kept backups need, including packs of
  * older backups. An object is locked only when it is stored, but a backup that is made much later may still refer to it.
  *
  * <p>The following is locked: marker and keyset generations; for each backup that is not being removed, its manifest, packs and
- * captures of pg_tde's keys; timeline history files; and all WAL since the start of the oldest of these backups. Existing locks
- * are not read first, because a store never shortens a lock.
+ * captures of pg_tde's keys; timeline history files; and all WAL since the start of the oldest of these backups. {@link Locks} says for how long.
  */
 public final class LockExtension {
-    private static final int AT_ONCE = 8;
 
     private LockExtension() {}
 
@@ -46,44 +37,26 @@ public final class LockExtension {
      * errors of the store end the run.
      */
     public static LockReport run(Repository repository, Clock clock) {
-        Duration retention = repository.store().capabilities().retention();
-        if (retention.isZero()) {
+        if (repository.store().capabilities().retention().isZero()) {
             return new LockReport(repository.name(), 0, List.of(), 0);
         }
-        Instant until = clock.instant().plus(retention);
-        Remarks refused = new Remarks();
-        long locked = await(needed(repository)
-                .flatMap(
-                        name -> repository
-                                .store()
-                                .retain(name, until)
-                                .thenReturn(name)
-                                .onErrorResume(
-                                        error -> error instanceof AccessRefused || error instanceof ObjectMissing,
-                                        why -> Mono.fromRunnable(() -> refused.add(name, why.getMessage()))),
-                        AT_ONCE)
-                .count());
-        return new LockReport(repository.name(), locked, refused.named(), refused.count());
-    }
-
-    private static Flux<ObjectName> needed(Repository repository) {
-        return Flux.concat(
-                Flux.just(ObjectNames.MARKER),
-                names(repository, ObjectNames.KEYS),
-                sequential(() -> RootInfo.of(repository))
-                        .flatMapIterable(info -> info.systems())
-                        .transform(inTurn(system -> ofSystem(repository, system), 1)));
-    }
-
-    private static Flux<ObjectName> ofSystem(Repository repository, Inventory system) {
-        List<Backup> kept = system.backups().stream().filter(Backup::isKept).toList();
-        return kept.isEmpty()
-                ? Flux.empty()
-                : Flux.concat(
+        Locks locks = new Locks(repository.store(), clock.instant());
+        long locked = await(locks.each(Flux.just(ObjectNames.MARKER).concatWith(names(repository, ObjectNames.KEYS))));
+        for (Inventory system : RootInfo.of(repository).systems()) {
+            List<Backup> kept = system.backups().stream().filter(Backup::isKept).toList();
+            if (!kept.isEmpty()) {
+                locked += await(locks.each(Flux.concat(
                         ofBackups(repository, system, kept),
                         names(repository, system.system() + "/tde/"),
-                        names(repository, system.system() + "/tde-keys/"),
-                        wal(repository, system, kept));
+                        names(repository, system.system() + "/tde-keys/"))));
+                locked += await(locks.byDirectory(wal(repository, system, kept)));
+            }
+        }
+        return new LockReport(
+                repository.name(),
+                locked,
+                locks.refused().named(),
+                locks.refused().count());
     }
 
     /** Packs that several backups share are locked once. Second objects are few, so all of them are locked. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -325,5 +326,30 @@ final class ArchiveLineTest {
             names.add(segment(i));
         }
         return names;
+    }
+
+    /** The backlog has 10 000 files, and 100 000 with {@code -Dtidemark.effort=10}. */
+    @Test
+    void backlog_isListedOnce_andStoredInItsOrder() throws IOException {
+        int backlog = 10_000 * Math.min(10, Integer.getInteger("tidemark.effort", 1));
+        List<String> names = IntStream.rangeClosed(1, backlog)
+                .mapToObj(number -> "00000001%08X%08X".formatted(number / 256, number % 256))
+                .toList();
+        ready(names.toArray(String[]::new));
+        line = new ArchiveLine(
+                data,
+                (file, turn) -> turn.doOnSuccess(now -> visible.add(String.valueOf(file.getFileName()))),
+                4,
+                files);
+
+        for (String name : names) {
+            answered(name);
+            noted(name);
+        }
+
+        assertThat(visible).isEqualTo(names);
+        assertThat(line.ready().sorted())
+                .as("once, and then the last files after each of them")
+                .isLessThan(backlog + 128L * 128);
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class FileMemoryTest {
     @ParameterizedTest
-    @CsvSource({"96, 1, 8, 1, 6", "4096, 1, 8, 1, 6", "4096, 2, 8, 1, 3", "4096, 3, 32, 1, 1", "96, 1, 8, 19, 2"})
+    @CsvSource({"96, 1, 8, 1, 6", "384, 1, 8, 1, 24", "96, 2, 8, 1, 3", "384, 3, 32, 1, 2", "96, 1, 8, 19, 2"})
     void filesUnderWay_fitIntoTheBudget_andEachHasAPartInEachBucket(
             long budgetMebibytes, int buckets, int partMebibytes, int level, int files) {
         List<String> set = new ArrayList<>(List.of("compression.level=" + level));
