@@ -10,6 +10,8 @@
   <artifactId>pipeline</artifactId>
   <name>Tidemark: the pipeline and its commands</name>
   <properties>
+    <!-- The beginnings of the groups whose jars only the stores in Azure and Google Cloud need. -->
+    <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus</cloud.groups>
     <jmh.skip>false</jmh.skip>
   </properties>
   <dependencies>
@@ -213,7 +215,21 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeGroupIds>${cloud.groups}</excludeGroupIds>
               <outputDirectory>${project.build.directory}/tidemark/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- These are not on the launcher's class path, so that only repositories in Azure or Google Cloud pay for them. -->
+          <execution>
+            <id>cloud-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${cloud.groups}</includeGroupIds>
+              <outputDirectory>${project.build.directory}/tidemark/lib/cloud</outputDirectory>
             </configuration>
           </execution>
           <!-- Native libraries, unpacked into a directory for each processor. From a jar, Java would unpack them at each start into /tmp, which

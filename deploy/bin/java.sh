@@ -45,7 +45,10 @@ for jar in "$lib"/*.jar; do class_path=$class_path:$jar; done
 # or forbid programs.
 natives=$lib/$(uname -m)
 [ -d "$natives" ] || natives=$lib
-refuse_what_others_can_change "$lib" "$lib"/* "$natives"/*
+# The jars for Azure and Google Cloud are not on the class path. The program loads them if a repository is there.
+cloud=$lib/cloud
+[ -d "$cloud" ] || cloud=$natives
+refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*
 [ "$verb" != demo ] || for jar in "$lib"/../demo/*.jar; do class_path=$class_path:$jar; done
 
 # Java uses the processor's instructions for digests and encryption only after its optimizing compiler has compiled the calling method. By

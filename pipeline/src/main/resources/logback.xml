@@ -10,6 +10,8 @@
   <logger name="tidemark" level="${tidemark.log.level:-INFO}"/>
   <!-- Who waited for a connection that ended with the process is not there to be told. -->
   <logger name="io.netty.util.concurrent.DefaultPromise.rejectedExecution" level="OFF"/>
+  <!-- Azure's SDK logs each error before it passes it on, also that an object is absent. -->
+  <logger name="com.azure" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

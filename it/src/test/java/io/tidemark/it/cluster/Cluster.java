@@ -652,4 +652,11 @@ public final class Cluster implements AutoCloseable {
             return false;
         }
     }
+
+    /** Puts a repository into a place that is written in YAML, such as {@code gcs: { ... }}. */
+    public Cluster inPlace(String repository, String yaml) {
+        buckets.put(repository, yaml);
+        configure();
+        return this;
+    }
 }

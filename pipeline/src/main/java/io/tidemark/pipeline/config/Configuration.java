@@ -81,12 +81,11 @@ public record Configuration(
                 .toList();
     }
 
-    /** Returns the places of all repositories that are in buckets. */
-    public List<RepositoryPlace.Bucket> buckets() {
+    /** Returns the places of all repositories that are in buckets, of S3, Azure or Google. */
+    public List<RepositoryPlace> buckets() {
         return repositories.values().stream()
                 .map(RepositorySettings::place)
-                .filter(RepositoryPlace.Bucket.class::isInstance)
-                .map(RepositoryPlace.Bucket.class::cast)
+                .filter(place -> !(place instanceof RepositoryPlace.Directory))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config;
 
+import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.s3.S3Settings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,16 @@ public sealed interface RepositoryPlace {
 
     /** Returns the place of the cluster's root, for messages. */
     String of(String cluster);
+
+    /** Returns how long the parts of its uploads are; 0 if it needs no memory for parts. */
+    default int partBytes() {
+        return 0;
+    }
+
+    /** Returns the file with the certificates that must have signed the store's; null if none is configured. */
+    default @Nullable Path trust() {
+        return null;
+    }
 
     /**
      * A local directory.
@@ -34,6 +45,45 @@ public sealed interface RepositoryPlace {
         @Override
         public String of(String cluster) {
             return "s3://" + s3.bucket() + "/" + s3.prefix() + cluster;
+        }
+
+        @Override
+        public int partBytes() {
+            return s3.partBytes();
+        }
+
+        @Override
+        public @Nullable Path trust() {
+            return s3.trust();
+        }
+    }
+
+    /**
+     * A container of Azure Blob Storage, or a bucket of Google Cloud Storage.
+     *
+     * @param secret where the key, signature or credentials are; null if the platform gives an identity
+     */
+    record Cloud(CloudSettings settings, @Nullable SecretReference secret) implements RepositoryPlace {
+        @Override
+        public String of(String cluster) {
+            return settings.where(settings.prefix() + cluster);
+        }
+
+        @Override
+        public int partBytes() {
+            return settings.partBytes();
+        }
+
+        @Override
+        public @Nullable Path trust() {
+            return settings.trust();
+        }
+
+        /** Returns what Tidemark can do in S3 but not here, for people. */
+        public String limits() {
+            return "in " + settings.vendor().service()
+                    + ", Tidemark neither locks objects nor reads earlier versions (--repository-as-of): switch on"
+                    + " the service's soft delete, so that deleted objects can be brought back";
         }
     }
 

@@ -293,8 +293,10 @@ public final class CommandContext {
                     Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files()),
                     store);
         }
-        return new ConfiguredRepository(
-                repository.name(), repository.requirement(), place, opened(access, cluster, repository), store);
+        Mono<Repository> opening = repository.place() instanceof RepositoryPlace.Directory
+                ? opened(access, cluster, repository)
+                : Mono.defer(() -> opened(access, cluster, repository)).subscribeOn(files());
+        return new ConfiguredRepository(repository.name(), repository.requirement(), place, opening, store);
     }
 
     private Mono<Repository> opened(RepositoryAccess access, ClusterSettings cluster, RepositorySettings repository) {

@@ -15,7 +15,7 @@ import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.local.LocalDirectoryStore;
-import io.tidemark.sinks.s3.PartMemory;
+import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +35,7 @@ final class ConfiguredStores implements Stores {
     private final Occasion occasion;
     private @Nullable StoreFlow flow;
     private @Nullable Buckets buckets;
+    private @Nullable Clouds clouds;
     private volatile @Nullable Instant asOf;
 
     ConfiguredStores(
@@ -58,6 +59,9 @@ final class ConfiguredStores implements Stores {
                     LocalDirectoryStore.open(
                             place.directory().resolve(cluster.name()), engine.files(), engine.random()));
         }
+        if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
+            return flowing(cluster, repository, clouds().connection(cloud).store(cluster.name()));
+        }
         RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
         ObjectStore store = buckets().store(bucket, cluster.name());
         String why = whyNotToWrite(cluster, bucket);
@@ -76,6 +80,11 @@ final class ConfiguredStores implements Stores {
                             engine.files(),
                             engine.random())
                     .map(store -> flowing(cluster, repository, store));
+        }
+        if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
+            // The trial runs with retries, because Google allows one write a second to a name.
+            ObjectStore store = store(cluster, repository);
+            return clouds().tried(cloud, cluster.name(), store).thenReturn(store);
         }
         RepositoryPlace.Bucket bucket = (RepositoryPlace.Bucket) repository.place();
         String why = whyNotToWrite(cluster, bucket);
@@ -101,8 +110,8 @@ final class ConfiguredStores implements Stores {
         if (!(repository.place() instanceof RepositoryPlace.Bucket bucket)) {
             throw new UsageError(
                     "--repository-as-of: repository \"" + repository.name()
-                            + "\" is a directory, which keeps no versions",
-                    "name a bucket with --repository");
+                            + "\" is not in a bucket of S3, and only there earlier versions can be read",
+                    "name such a bucket with --repository");
         }
         return new EarlierRepository(buckets().store(bucket, cluster.name()).asOf(time));
     }
@@ -118,6 +127,13 @@ final class ConfiguredStores implements Stores {
                     engine.environment());
         }
         return buckets;
+    }
+
+    private synchronized Clouds clouds() {
+        if (clouds == null) {
+            clouds = new Clouds(engine, RetryPolicy.within(PART_DEADLINE), partBytes());
+        }
+        return clouds;
     }
 
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */

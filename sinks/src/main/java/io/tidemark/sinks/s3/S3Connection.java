@@ -1,6 +1,7 @@
 package io.tidemark.sinks.s3;
 
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;

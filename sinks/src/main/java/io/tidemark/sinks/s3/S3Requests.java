@@ -7,6 +7,7 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.s3.S3Failure.Request;
+import io.tidemark.sinks.upload.Part;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -107,7 +108,7 @@ final class S3Requests {
                                 request.objectLockMode(mode(lock)).objectLockRetainUntilDate(until(lock));
                             }
                         },
-                        content.body())));
+                        S3Upload.body(content))));
     }
 
     /**
@@ -166,7 +167,7 @@ final class S3Requests {
                                         request.checksumCRC32C(content.checksum());
                                     }
                                 },
-                                content.body()))
+                                S3Upload.body(content)))
                 .map(answer -> CompletedPart.builder()
                         .partNumber(number)
                         .eTag(answer.eTag())

@@ -1,5 +1,6 @@
 package io.tidemark.sinks.s3;
 
+import io.tidemark.sinks.upload.PartPlan;
 import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

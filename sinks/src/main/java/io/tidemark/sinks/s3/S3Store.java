@@ -18,6 +18,8 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
+import io.tidemark.sinks.upload.PartPlan;
+import io.tidemark.sinks.upload.Upload;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +107,8 @@ public final class S3Store implements ObjectStore {
     }
 
     private Mono<PutOutcome> put(Upload.Object object) {
-        Mono<PutOutcome> upload = Upload.of(requests, object, plan, tools.memory(), tools.partRetry());
+        Mono<PutOutcome> upload =
+                Upload.of(new S3Upload(requests, object.name()), object, plan, tools.memory(), tools.partRetry());
         return settings.write().condition() == WriteOptions.Condition.IF_NONE_MATCH
                 ? upload
                 : stat(object.name()).map(there -> PutOutcome.PRESENT).switchIfEmpty(upload);

@@ -15,6 +15,7 @@ import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.testing.s3.S3Fault;
 import io.tidemark.sinks.testing.s3.S3Operation;
 import io.tidemark.sinks.testing.s3.S3Request;
+import io.tidemark.sinks.upload.PartPlan;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -18,6 +18,7 @@ import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.testing.s3.S3Fault;
 import io.tidemark.sinks.testing.s3.S3Operation;
 import io.tidemark.sinks.testing.s3.S3Request;
+import io.tidemark.sinks.upload.PartPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,8 @@ package io.tidemark.sinks.s3;
 
 import io.tidemark.sinks.testing.s3.S3Fault;
 import io.tidemark.sinks.testing.s3.ScriptedS3;
+import io.tidemark.sinks.upload.PartMemory;
+import io.tidemark.sinks.upload.PartPlan;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.sinks.s3.PartMemory;
+import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

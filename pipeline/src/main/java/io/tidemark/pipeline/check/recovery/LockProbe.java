@@ -9,6 +9,7 @@ import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.sinks.LockRule;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 
@@ -22,6 +23,30 @@ public record LockProbe(CheckedRepository checked) implements Probe {
     public void examine(ProbeReport report) {
         if (checked.place() instanceof RepositoryPlace.Bucket) {
             checked.examine(report, this::readRule);
+        } else if (checked.place() instanceof RepositoryPlace.Cloud cloud) {
+            checked.examine(report, (weighing, repository) -> readPolicy(weighing, repository, cloud));
+        }
+    }
+
+    private void readPolicy(ProbeReport report, Repository repository, RepositoryPlace.Cloud cloud) {
+        LockRule rule;
+        try {
+            rule = awaitOptional(repository.store().defaultLock(ObjectNames.MARKER))
+                    .orElse(null);
+        } catch (StoreException unknown) {
+            report.skip(
+                    checked + ": whether a policy locks its objects is not known: " + Finding.text(unknown),
+                    cloud.limits());
+            return;
+        }
+        if (rule == null) {
+            report.skip(checked + ": no retention policy locks its objects", cloud.limits());
+        } else {
+            report.warn(
+                    checked + ": the bucket's retention policy locks each object for " + days(rule.days())
+                            + ", and nothing extends these locks. Packs and keys"
+                            + " that newer backups still need can be deleted after that time",
+                    cloud.limits());
         }
     }
 

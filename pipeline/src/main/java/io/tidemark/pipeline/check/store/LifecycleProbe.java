@@ -9,6 +9,7 @@ import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.cloud.CloudSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public record LifecycleProbe(CheckedRepository checked) implements Probe {
 
     @Override
     public void examine(ProbeReport report) {
-        if (checked.place() instanceof RepositoryPlace.Bucket) {
+        if (!(checked.place() instanceof RepositoryPlace.Directory)) {
             checked.examine(report, this::readRules);
         }
     }
@@ -37,9 +38,17 @@ public record LifecycleProbe(CheckedRepository checked) implements Probe {
         } catch (StoreException unknown) {
             report.skip(
                     checked + ": its lifecycle rules are not known: " + Finding.text(unknown),
-                    "make sure that none deletes or archives objects there, or let check read them"
-                            + " (s3:GetLifecycleConfiguration on the bucket)");
+                    "make sure that none deletes or archives objects there" + howToRead());
         }
+    }
+
+    private String howToRead() {
+        if (!(checked.place() instanceof RepositoryPlace.Cloud cloud)) {
+            return ", or let check read them (s3:GetLifecycleConfiguration on the bucket)";
+        }
+        return cloud.settings().vendor() == CloudSettings.Vendor.AZURE
+                ? ": az storage account management-policy show"
+                : ", or let check read them (storage.buckets.get on the bucket)";
     }
 
     private void warn(ProbeReport report, LifecycleRule rule) {

@@ -7,6 +7,8 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.keys.KeysCommand;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
@@ -82,6 +84,13 @@ public final class InitCommand implements Verb {
                     warnOfWeakKeyFiles(context);
                 });
         (json ? List.of(RecoverySheet.json(report)) : RecoverySheet.lines(report)).forEach(out::println);
+        for (RepositorySettings repository : context.configuration().repositories(List.of())) {
+            if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
+                context.console()
+                        .err()
+                        .println("tidemark: repository \"" + repository.name() + "\": " + cloud.limits());
+            }
+        }
         return ExitCode.DONE;
     }
 

@@ -51,6 +51,13 @@ public final class AsOfOption {
                     .filter(name -> !buckets.contains(name))
                     .findFirst()
                     .orElseThrow();
+            if (context.configuration().repositories(List.of(directory)).get(0).place()
+                    instanceof RepositoryPlace.Cloud cloud) {
+                throw new UsageError(
+                        "--repository-as-of: repository \"" + directory + "\" is in "
+                                + cloud.settings().vendor().service() + ", whose earlier versions Tidemark cannot read",
+                        "bring the objects back with the service's soft delete or versioning, and leave out the option");
+            }
             throw new UsageError(
                     "--repository-as-of: repository \"" + directory + "\" is a directory, which keeps no versions",
                     "the option is for buckets; for a directory, use a snapshot of its file system");

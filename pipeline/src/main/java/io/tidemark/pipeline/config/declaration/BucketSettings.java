@@ -10,6 +10,7 @@ import io.tidemark.sinks.s3.WriteOptions.Lock;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Declares the settings of a repository in a bucket, {@code repository.*.s3}. {@link Settings} includes them. */
@@ -187,7 +188,7 @@ public final class BucketSettings {
                     + " and in the daemon half of its memory.",
             "8MiB");
 
-    public static final List<Setting<?>> ALL = List.of(
+    private static final List<Setting<?>> OF_S3 = List.of(
             BUCKET,
             PREFIX,
             REGION,
@@ -207,6 +208,9 @@ public final class BucketSettings {
             SINGLE_WRITER,
             PART_SIZE);
 
+    /** The settings of all kinds of bucket. */
+    public static final List<Setting<?>> ALL = all();
+
     /** The error for {@link #CHECKSUM} {@code none} together with {@link #LOCK_RETENTION}. */
     public static final String LOCK_NEEDS_CHECKSUM =
             "none and object-lock.retention exclude each other, since S3 refuses to lock an object that"
@@ -217,6 +221,12 @@ public final class BucketSettings {
     public static String noDirectoryBucket(String name) {
         return name + " is a directory bucket (S3 Express One Zone), which cannot be a repository: its listings are not"
                 + " sorted and take only prefixes that end with a slash; name a general purpose bucket";
+    }
+
+    private static List<Setting<?>> all() {
+        List<Setting<?>> all = new ArrayList<>(OF_S3);
+        all.addAll(AzureAndGoogleSettings.ALL);
+        return List.copyOf(all);
     }
 
     private static Choice.Word<String> word(String text) {

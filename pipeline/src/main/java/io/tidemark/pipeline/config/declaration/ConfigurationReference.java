@@ -21,6 +21,9 @@ public final class ConfigurationReference {
     private static final int WIDTH = 118;
     /** The settings of repositories in a bucket. */
     private static final String BUCKET = "repository.*.s3.";
+
+    private static final String AZURE = "repository.*.azure.";
+    private static final String GOOGLE = "repository.*.gcs.";
     /** The settings of key providers that are servers. */
     private static final String VAULT = "keys.provider.*.vault.";
 
@@ -109,7 +112,10 @@ public final class ConfigurationReference {
     private static String name(String pattern) {
         return switch (Setting.split(pattern).get(0)) {
             case "cluster" -> "prod";
-            case "repository" -> pattern.startsWith(BUCKET) ? "paris" : "local";
+            case "repository" ->
+                pattern.startsWith(BUCKET)
+                        ? "paris"
+                        : pattern.startsWith(AZURE) ? "dublin" : pattern.startsWith(GOOGLE) ? "zurich" : "local";
             default -> pattern.startsWith(VAULT) ? "vault" : pattern.startsWith(KMIP) ? "kms" : "box";
         };
     }
@@ -151,6 +157,7 @@ public final class ConfigurationReference {
             } else {
                 comment(text, key.size() - 1, setting.documentation());
                 indent(text, key.size() - 1, isOptional(setting))
+                        .append(AzureAndGoogleSettings.ALTERNATIVES.contains(setting) ? " or " : "")
                         .append(key.get(key.size() - 1))
                         .append(": ")
                         .append(isList(setting) ? "[ " + setting.example() + " ]" : setting.example())

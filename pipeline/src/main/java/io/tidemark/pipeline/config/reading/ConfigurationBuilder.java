@@ -27,6 +27,7 @@ import io.tidemark.pipeline.config.declaration.ScheduleSettings;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,20 +161,32 @@ final class ConfigurationBuilder {
         Requirement requirement = values.required(Settings.REQUIRED, name);
         RetentionRules retention = retentionOfRepository(name);
         String group = "repository." + name;
-        if (values.keys().stream().noneMatch(key -> key.startsWith(group + ".s3"))) {
+        List<String> kinds = new ArrayList<>();
+        for (String kind : List.of("s3", "azure", "gcs")) {
+            if (values.keys().stream().anyMatch(key -> key.startsWith(group + "." + kind))) {
+                kinds.add(kind);
+            }
+        }
+        if (kinds.isEmpty()) {
             if (directory.isEmpty()) {
                 values.missing(Settings.DIRECTORY.key(name), group);
             }
             return directory.map(
                     path -> new RepositorySettings(name, new RepositoryPlace.Directory(path), requirement, retention));
         }
-        if (directory.isPresent()) {
-            faults.add(values.originOf(group), group + ": expected either directory or s3");
+        if (directory.isPresent() || kinds.size() > 1) {
+            faults.add(
+                    values.originOf(group),
+                    group + ": expected either " + (directory.isPresent() ? "directory or " : "")
+                            + String.join(" or ", kinds));
             return Optional.empty();
         }
-        return new BucketValues(values, faults)
-                .bucket(name)
-                .map(place -> new RepositorySettings(name, place, requirement, retention));
+        Optional<RepositoryPlace> found = switch (kinds.get(0)) {
+            case "azure" -> new CloudValues(values, faults, name).azure();
+            case "gcs" -> new CloudValues(values, faults, name).google();
+            default -> new BucketValues(values, faults).bucket(name);
+        };
+        return found.map(place -> new RepositorySettings(name, place, requirement, retention));
     }
 
     private RetentionRules retentionOfRepository(String name) {

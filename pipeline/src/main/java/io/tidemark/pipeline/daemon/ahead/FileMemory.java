@@ -1,11 +1,10 @@
 package io.tidemark.pipeline.daemon.ahead;
 
 import io.tidemark.pipeline.config.Configuration;
-import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.stage.Compress;
-import io.tidemark.sinks.s3.PartMemory;
+import io.tidemark.sinks.upload.PartMemory;
 
 /** Computes how much of the daemon's memory budget one file takes while it is archived. */
 final class FileMemory {
@@ -26,11 +25,12 @@ final class FileMemory {
                 continue;
             }
             bytes += STAGES + Compress.extraBytes(configuration.compression().level());
-            if (repository.place() instanceof RepositoryPlace.Bucket bucket) {
+            int partBytes = repository.place().partBytes();
+            if (partBytes > 0) {
                 long share = PartMemory.share(
                         MemoryBudget.partsOfWal(budget), configuration.buckets().size());
-                long parts = Math.max(1, share / bucket.s3().partBytes());
-                bytes += bucket.s3().partBytes();
+                long parts = Math.max(1, share / partBytes);
+                bytes += partBytes;
                 forItsTurn = Math.max(forItsTurn, budget / (parts + 1) + 1);
             }
         }

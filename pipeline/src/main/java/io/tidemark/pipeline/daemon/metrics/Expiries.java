@@ -6,7 +6,6 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
 import io.tidemark.pipeline.config.KeyProviderSettings;
-import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -130,9 +129,7 @@ final class Expiries {
     }
 
     private Flux<Expiry> ofBucket(RepositorySettings repository) {
-        Path trust = repository.place() instanceof RepositoryPlace.Bucket bucket
-                ? bucket.s3().trust()
-                : null;
+        Path trust = repository.place().trust();
         return trust == null
                 ? Flux.empty()
                 : first(

@@ -77,7 +77,8 @@ public final class Product {
             for (Path file : original.files()) {
                 copy(file, lib, Files.isExecutable(file) ? "rwxr-xr-x" : "rw-r--r--");
             }
-            copyRuntime(original.launcher().resolveSibling("../runtime").normalize(), scratch, place + "/runtime");
+            copyTree(original.libraries().resolve("cloud"), scratch, place + "/lib/cloud");
+            copyTree(original.launcher().resolveSibling("../runtime").normalize(), scratch, place + "/runtime");
             return new Product(programs, launcher, configuration, scratch.root());
         } catch (IOException e) {
             throw new PostgresFailed("cannot copy Tidemark to " + scratch.root(), e);
@@ -85,15 +86,15 @@ public final class Product {
     }
 
     /**
-     * Copies the Java runtime that a package contains. Symbolic links are left out, because they lead only to licence texts.
+     * Copies a directory if it exists. Symbolic links are left out: in a Java runtime they lead only to licence texts.
      */
-    private static void copyRuntime(Path runtime, ScratchDirectory scratch, String place) throws IOException {
-        if (!Files.isDirectory(runtime)) {
+    private static void copyTree(Path tree, ScratchDirectory scratch, String place) throws IOException {
+        if (!Files.isDirectory(tree)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(runtime)) {
+        try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.filter(one -> !Files.isSymbolicLink(one)).toList()) {
-                Path name = runtime.relativize(file);
+                Path name = tree.relativize(file);
                 if (Files.isDirectory(file)) {
                     scratch.readable(name.toString().isEmpty() ? place : place + "/" + name);
                 } else {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class FoundSettings {
     private static final int MOST_BYTES = 1 << 20;
     private static final Pattern VARIABLE = Pattern.compile("[A-Z][A-Z0-9_]*");
-    private static final Pattern OF_WAL_G = Pattern.compile("(WALG|WALE|AWS|S3|PG)_?[A-Z0-9_]+");
+    private static final Pattern OF_WAL_G = Pattern.compile("(WALG|WALE|AWS|S3|AZURE|GOOGLE|PG)_?[A-Z0-9_]+");
     private static final Pattern OF_PGBACKREST = Pattern.compile(
             "((pg|db|repo|backup|retention)[0-9]*|archive|log|process|compress|spool|start|stop)-[a-z0-9-]+");
     private static final Pattern FILE_OF_WAL_G = Pattern.compile(".*(\\.json|wal-?g[^/]*\\.ya?ml)");

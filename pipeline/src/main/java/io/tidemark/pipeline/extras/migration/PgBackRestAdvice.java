@@ -22,7 +22,7 @@ final class PgBackRestAdvice {
             Map.entry(
                     "repo-storage-verify-tls",
                     "can switch off the check of the store's certificate, but Tidemark always checks it: name the authority's certificate"
-                            + " in repository.<name>.s3.trust"),
+                            + " in repository.<name>.s3.trust (or azure.trust, gcs.trust)"),
             Map.entry(
                     "repo-s3-token",
                     "belongs to an access key that expires soon: use a profile (s3.profile) or the host's role instead"),
@@ -69,9 +69,11 @@ final class PgBackRestAdvice {
             "priority",
             "process-max",
             "protocol-timeout",
+            "repo-azure",
             "repo-block",
             "repo-bundle",
             "repo-cipher-type",
+            "repo-gcs",
             "repo-hardlink",
             "repo-local",
             "repo-retention",

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.extras.migration;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -32,18 +33,23 @@ final class PgBackRestRepository {
         Optional<ToolSetting> path = take("path");
         Optional<ToolSetting> host = take("host");
         String kind = type.map(ToolSetting::value).orElse("posix");
+        String prefix = path.map(ToolSetting::value).orElse("/pgbackrest");
         if (kind.equals("s3")) {
-            bucket(path.map(ToolSetting::value).orElse("/pgbackrest"));
+            bucket(prefix);
+        } else if (kind.equals("azure")) {
+            new CloudRepository(name, settings, target).azureOfPgBackRest(type.orElseThrow(), prefix);
+        } else if (kind.equals("gcs")) {
+            new CloudRepository(name, settings, target).googleOfPgBackRest(type.orElseThrow(), prefix);
         } else if (type.isEmpty() || kind.equals("posix") || kind.equals("cifs")) {
             target.directory(name, path.orElse(byDefault));
         } else {
             target.remark(
                     type.get(),
-                    "is neither a directory nor an S3 bucket, and Tidemark supports nothing else: configure another place in repository."
+                    "is neither a directory nor in S3, Azure or Google Cloud, and Tidemark supports nothing else: configure another place in repository."
                             + name);
             path.ifPresent(target::unneeded);
         }
-        if (kind.equals("s3")) {
+        if (List.of("s3", "azure", "gcs").contains(kind)) {
             host.ifPresent(target::unneeded);
         } else {
             host.ifPresent(one -> target.remark(

@@ -233,9 +233,14 @@ final class TranslationTarget {
         if (!set(s3 + "bucket", from, bucket)) {
             return false;
         }
-        String path = prefix.replaceAll("^/+|/+$", "").replaceAll("//+", "/");
-        set(s3 + "prefix", from, (path.isEmpty() ? "tidemark" : beside(path)) + "/");
+        set(s3 + "prefix", from, prefixBeside(prefix));
         return true;
+    }
+
+    /** Returns Tidemark's prefix in a bucket for that of another tool, which may have slashes around it. */
+    static String prefixBeside(String prefix) {
+        String path = prefix.replaceAll("^/+|/+$", "").replaceAll("//+", "/");
+        return (path.isEmpty() ? "tidemark" : beside(path)) + "/";
     }
 
     /**

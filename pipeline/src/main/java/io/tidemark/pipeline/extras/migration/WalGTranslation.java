@@ -112,11 +112,19 @@ final class WalGTranslation {
             target.directory("local", path.with(plain));
             names.add("local");
         });
-        for (String other : List.of("GS_PREFIX", "AZ_PREFIX", "SSH_PREFIX", "SWIFT_PREFIX", "OSS_PREFIX")) {
+        settings.take("AZ_PREFIX").ifPresent(place -> {
+            new CloudRepository("azure", settings, target).azureOfWalG(place);
+            names.add("azure");
+        });
+        settings.take("GS_PREFIX").ifPresent(place -> {
+            new CloudRepository("google", settings, target).googleOfWalG(place);
+            names.add("google");
+        });
+        for (String other : List.of("SSH_PREFIX", "SWIFT_PREFIX", "OSS_PREFIX")) {
             settings.take(other)
                     .ifPresent(one -> target.remark(
                             one,
-                            "is neither a directory nor an S3 bucket, and Tidemark supports nothing else: configure another place under"
+                            "is neither a directory nor in S3, Azure or Google Cloud, and Tidemark supports nothing else: configure another place under"
                                     + " repository"));
         }
         return names;

@@ -350,4 +350,77 @@ final class MigrationTest {
                 .hasMessageContaining("missing.conf");
         assertThatThrownBy(() -> migrated(Map.of())).isInstanceOf(UsageError.class);
     }
+
+    @Test
+    void pgBackRest_inAzureAndGoogleCloud_keepsBoth() throws IOException {
+        MigrationResult migrated = migrated("""
+  [global]
+  repo1-type=azure
+  repo1-path=/shop
+  repo1-azure-account=shopbackups
+  repo1-azure-container=postgres
+  repo1-azure-endpoint=blob.core.usgovcloudapi.net
+  repo1-azure-key-type=sas
+  repo1-azure-key=sv=2022-11-02&sig=hidden
+  repo2-type=gcs
+  repo2-gcs-bucket=shop-backups
+  repo2-gcs-key=/etc/pgbackrest/gcs.json
+  repo3-type=gcs
+  repo3-gcs-bucket=other
+  repo3-gcs-key-type=auto
+
+  [main]
+  pg1-path=/srv/pg
+  """);
+
+        assertThat(settings(migrated))
+                .containsAllEntriesOf(Map.of(
+                        "repository.repo1.azure.account",
+                        "shopbackups",
+                        "repository.repo1.azure.container",
+                        "postgres",
+                        "repository.repo1.azure.prefix",
+                        "shop-tidemark/",
+                        "repository.repo1.azure.endpoint",
+                        "https://shopbackups.blob.core.usgovcloudapi.net",
+                        "repository.repo1.azure.sas",
+                        "file:repo1.azure-sas",
+                        "repository.repo2.gcs.bucket",
+                        "shop-backups",
+                        "repository.repo2.gcs.prefix",
+                        "tidemark/",
+                        "repository.repo2.gcs.credentials",
+                        "file:/etc/pgbackrest/gcs.json",
+                        "repository.repo3.gcs.identity",
+                        "metadata"));
+        assertThat(advice(migrated)).isEmpty();
+        assertThat(migrated.toString()).doesNotContain("sig=hidden");
+    }
+
+    @Test
+    void walG_inAzureOrGoogleCloud_keepsPlaceAndCredentials() throws IOException {
+        MigrationResult azure = migrated(
+                "WALG_AZ_PREFIX=azure://postgres/walg/shop\nAZURE_STORAGE_ACCOUNT=shopbackups\nAZURE_STORAGE_ACCESS_KEY=aGlkZGVu\n");
+        assertThat(settings(azure))
+                .containsAllEntriesOf(Map.of(
+                        "repository.azure.azure.account",
+                        "shopbackups",
+                        "repository.azure.azure.container",
+                        "postgres",
+                        "repository.azure.azure.prefix",
+                        "tidemark/shop/",
+                        "repository.azure.azure.key",
+                        "file:azure.azure-key"));
+        assertThat(azure.toString()).doesNotContain("aGlkZGVu");
+
+        assertThat(settings(migrated(
+                        "WALG_GS_PREFIX=gs://shop-backups\nGOOGLE_APPLICATION_CREDENTIALS=/etc/wal-g/gcs.json\n")))
+                .containsAllEntriesOf(Map.of(
+                        "repository.google.gcs.bucket",
+                        "shop-backups",
+                        "repository.google.gcs.prefix",
+                        "tidemark/",
+                        "repository.google.gcs.credentials",
+                        "file:/etc/wal-g/gcs.json"));
+    }
 }

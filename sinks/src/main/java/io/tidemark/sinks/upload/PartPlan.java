@@ -1,4 +1,4 @@
-package io.tidemark.sinks.s3;
+package io.tidemark.sinks.upload;
 
 /**
  * Decides how long the parts of a multipart upload are. The length of the object is usually not known in advance. So the parts
@@ -9,17 +9,17 @@ package io.tidemark.sinks.s3;
  *
  * @param firstBytes length of each of the first thousand parts
  */
-record PartPlan(int firstBytes) {
+public record PartPlan(int firstBytes) {
     static final int MOST_PARTS = 10_000;
     static final long LARGEST_OBJECT = 5L << 40;
     /** S3 takes no smaller parts, except for the last one. */
-    static final int LEAST_PART = 5 << 20;
+    public static final int LEAST_PART = 5 << 20;
     /** Two parts of this length fit into {@link PartMemory#BYTES}. */
-    static final int GREATEST_PART = 32 << 20;
+    public static final int GREATEST_PART = 32 << 20;
 
     private static final int STEP = 1000;
 
-    PartPlan {
+    public PartPlan {
         if (firstBytes < LEAST_PART || firstBytes > GREATEST_PART) {
             throw new IllegalArgumentException(
                     "parts of " + firstBytes + " bytes; allowed are " + LEAST_PART + " to " + GREATEST_PART);
@@ -33,7 +33,7 @@ record PartPlan(int firstBytes) {
     }
 
     /** Returns the length of the longest object that fits into these parts. */
-    long largestObject() {
+    public long largestObject() {
         long bytes = 0;
         for (int number = 1; number <= MOST_PARTS; number++) {
             bytes += bytesOf(number);

@@ -1,4 +1,4 @@
-package io.tidemark.sinks.s3;
+package io.tidemark.sinks.upload;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -6,13 +6,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.zip.CRC32C;
-import software.amazon.awssdk.core.async.AsyncRequestBody;
 
 /**
  * Some bytes of an object, kept in memory until the store has confirmed them, so that they can be sent again. One thread at a
  * time may use it.
  */
-final class Part {
+public final class Part {
     private final PartMemory memory;
     private final int capacity;
     private final List<byte[]> pages = new ArrayList<>();
@@ -45,25 +44,25 @@ final class Part {
         return size == capacity;
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
-    /** Returns the CRC-32C as S3 expects it: big-endian, in base64. */
-    String checksum() {
+    /** Returns the CRC-32C as S3 and Google expect it: big-endian, in base64. */
+    public String checksum() {
         return Base64.getEncoder()
                 .encodeToString(
                         ByteBuffer.allocate(4).putInt((int) crc.getValue()).array());
     }
 
-    /** Returns the bytes as a request body, which the client may read several times. It is valid until {@link #release}. */
-    AsyncRequestBody body() {
-        ByteBuffer[] all = new ByteBuffer[pages.size()];
-        for (int i = 0; i < all.length; i++) {
+    /** Returns new views of the bytes, in their order. They are valid until {@link #release}. */
+    public List<ByteBuffer> buffers() {
+        List<ByteBuffer> all = new ArrayList<>(pages.size());
+        for (int i = 0; i < pages.size(); i++) {
             int length = Math.min(PartMemory.PAGE_BYTES, size - i * PartMemory.PAGE_BYTES);
-            all[i] = ByteBuffer.wrap(pages.get(i), 0, length).asReadOnlyBuffer();
+            all.add(ByteBuffer.wrap(pages.get(i), 0, length).asReadOnlyBuffer());
         }
-        return all.length == 0 ? AsyncRequestBody.empty() : AsyncRequestBody.fromRemainingByteBuffersUnsafe(all);
+        return all;
     }
 
     /** Returns the memory to the budget, after the store has answered. A second call does nothing. */

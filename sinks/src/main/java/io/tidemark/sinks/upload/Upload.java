@@ -1,4 +1,4 @@
-package io.tidemark.sinks.s3;
+package io.tidemark.sinks.upload;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.DamagedObject;
@@ -20,7 +20,6 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.util.context.Context;
 import reactor.util.retry.Retry;
-import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
  * Uploads one object, whose length is usually not known. It collects the bytes in parts. If the first part holds the whole
@@ -29,15 +28,13 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  *
  * <p>Each event (bytes, answers, memory, cancel) runs as a step. Steps run one after the other and never block.
  */
-final class Upload implements CoreSubscriber<ByteBuf> {
-    /** How many parts of one object may wait for their answers. */
-    private static final int MOST_IN_FLIGHT = 4;
+public final class Upload<R> implements CoreSubscriber<ByteBuf> {
 
     /** When an upload fails, all its running parts fail. Reactor would log every error except the first. */
     private static final Context ONLY_THE_FIRST_ERROR =
             Context.of("reactor.onErrorDropped.local", (Consumer<Throwable>) later -> {});
 
-    private final S3Requests requests;
+    private final UploadRequests<R> requests;
     private final Object object;
     private final PartPlan plan;
     private final PartMemory memory;
@@ -52,10 +49,11 @@ final class Upload implements CoreSubscriber<ByteBuf> {
     private @Nullable Part current;
     private @Nullable ByteBuf rest;
     private @Nullable Mono<String> upload;
-    private final TreeMap<Integer, CompletedPart> done = new TreeMap<>();
+    private final TreeMap<Integer, R> done = new TreeMap<>();
     private final List<Part> sent = new ArrayList<>();
     private int number;
     private long received;
+    private long offset;
     private State state = State.READING;
     private Needed needed = Needed.NONE;
 
@@ -75,10 +73,10 @@ final class Upload implements CoreSubscriber<ByteBuf> {
     }
 
     /** The object to upload. */
-    record Object(ObjectName name, ObjectBody body, Form form) {}
+    public record Object(ObjectName name, ObjectBody body, Form form) {}
 
     /** Whether an object goes up in one request or in parts. */
-    enum Form {
+    public enum Form {
         /** One request, if a single part holds the whole object. */
         WHOLE_IF_SHORT,
         /** Always a multipart upload. */
@@ -86,7 +84,7 @@ final class Upload implements CoreSubscriber<ByteBuf> {
     }
 
     private Upload(
-            S3Requests requests,
+            UploadRequests<R> requests,
             Object object,
             PartPlan plan,
             PartMemory memory,
@@ -102,10 +100,10 @@ final class Upload implements CoreSubscriber<ByteBuf> {
     }
 
     /** Returns one outcome once the store has answered. After an error or a cancel, the uploaded parts are deleted. */
-    static Mono<PutOutcome> of(
-            S3Requests requests, Object object, PartPlan plan, PartMemory memory, Supplier<Retry> retry) {
+    public static <R> Mono<PutOutcome> of(
+            UploadRequests<R> requests, Object object, PartPlan plan, PartMemory memory, Supplier<Retry> retry) {
         return Mono.create(sink -> {
-            Upload put = new Upload(requests, object, plan, memory, retry, sink);
+            Upload<R> put = new Upload<>(requests, object, plan, memory, retry, sink);
             var unused = sink.onCancel(() -> put.steps.execute(put::cancel));
             put.steps.execute(put::requestPart);
         });
@@ -144,7 +142,7 @@ final class Upload implements CoreSubscriber<ByteBuf> {
     }
 
     private void requestPart() {
-        if (sent.size() >= MOST_IN_FLIGHT) {
+        if (sent.size() >= requests.mostInFlight()) {
             needed = Needed.PART;
             return;
         }
@@ -205,7 +203,7 @@ final class Upload implements CoreSubscriber<ByteBuf> {
         if (buffer.isReadable()) {
             rest = buffer;
             current = null;
-            send(part);
+            send(part, /* last= */ false);
             if (state != State.ENDED) {
                 requestPart();
             }
@@ -246,7 +244,7 @@ final class Upload implements CoreSubscriber<ByteBuf> {
         if (number == 0 && object.form() == Form.WHOLE_IF_SHORT) {
             state = State.FINISHING;
             sent.add(last);
-            run(requests.put(object.name(), last), outcome -> {
+            run(requests.whole(last), outcome -> {
                 last.release();
                 sent.remove(last);
                 end(outcome);
@@ -254,33 +252,33 @@ final class Upload implements CoreSubscriber<ByteBuf> {
             return;
         }
         if (last.size() > 0) {
-            send(last);
+            send(last, /* last= */ true);
         } else {
             last.release();
         }
         complete();
     }
 
-    private void send(Part part) {
+    private void send(Part part, boolean last) {
         int mine = ++number;
         sent.add(part);
         if (mine > PartPlan.MOST_PARTS) {
             fail(new StoreUnsuitable(
                     "put " + object.name() + ": it is longer than the " + plan.largestObject()
                             + " bytes that an object can have in 10 000 parts of this size"
-                            + "\nHINT: a larger s3.part-size allows longer ones",
+                            + "\nHINT: a larger part-size of the repository allows longer ones",
                     null));
             return;
         }
         Mono<String> begun = upload;
         if (begun == null) {
-            begun = requests.createUpload(object.name()).retryWhen(retry.get()).cache();
+            begun = requests.begin().retryWhen(retry.get()).cache();
             upload = begun;
         }
-        run(
-                begun.flatMap(
-                        id -> requests.uploadPart(object.name(), id, mine, part).retryWhen(retry.get())),
-                completed -> uploaded(mine, part, completed));
+        UploadRequests.Position position = new UploadRequests.Position(mine, offset, last);
+        offset += part.size();
+        Mono<R> request = requests.part(begun, part, position);
+        run(begun.then(request.retryWhen(retry.get())), completed -> uploaded(mine, part, completed));
     }
 
     /** Sends a request, and runs a step with its answer. */
@@ -289,7 +287,7 @@ final class Upload implements CoreSubscriber<ByteBuf> {
                 answer -> steps.execute(() -> step.accept(answer)), this::onError, null, ONLY_THE_FIRST_ERROR));
     }
 
-    private void uploaded(int mine, Part part, CompletedPart completed) {
+    private void uploaded(int mine, Part part, R completed) {
         if (state == State.ENDED) {
             return;
         }
@@ -308,16 +306,8 @@ final class Upload implements CoreSubscriber<ByteBuf> {
             return;
         }
         state = State.FINISHING;
-        List<CompletedPart> parts = List.copyOf(done.values());
-        run(
-                begun.flatMap(id -> requests.completeUpload(object.name(), id, parts)
-                        // The name is taken, so nobody needs these parts.
-                        .flatMap(outcome -> outcome == PutOutcome.CREATED
-                                ? Mono.just(outcome)
-                                : requests.abortUpload(requests.key(object.name()), id)
-                                        .onErrorComplete()
-                                        .thenReturn(outcome))),
-                this::end);
+        List<R> parts = List.copyOf(done.values());
+        run(begun.flatMap(id -> requests.complete(id, parts)), this::end);
     }
 
     private void end(PutOutcome outcome) {
@@ -367,21 +357,8 @@ final class Upload implements CoreSubscriber<ByteBuf> {
         if (begun == null) {
             return Mono.empty();
         }
-        Mono<Void> abort = begun.flatMap(id -> requests.abortUpload(requests.key(object.name()), id));
-        return (before == State.FINISHING ? unlessMade(why, abort) : abort).onErrorComplete();
-    }
-
-    /**
-     * Aborts an upload whose completion was requested, but only if the store certainly has not made the object. Ceph and some
-     * other stores would delete the parts of an object that they have made or are still making, and the object could not be
-     * read. If it is not clear, the upload stays, and {@link S3Store#leftovers} finds it later.
-     */
-    private Mono<Void> unlessMade(@Nullable Throwable why, Mono<Void> abort) {
-        return switch (S3Failure.completion(why)) {
-            case REFUSED -> abort;
-            case FAILED -> requests.head(object.name()).hasElement().flatMap(made -> made ? Mono.empty() : abort);
-            case UNKNOWN -> Mono.empty();
-        };
+        return begun.flatMap(id -> before == State.FINISHING ? requests.abortCompleting(id, why) : requests.abort(id))
+                .onErrorComplete();
     }
 
     private DamagedObject otherLength(long said) {

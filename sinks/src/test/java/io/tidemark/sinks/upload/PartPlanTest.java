@@ -1,4 +1,4 @@
-package io.tidemark.sinks.s3;
+package io.tidemark.sinks.upload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

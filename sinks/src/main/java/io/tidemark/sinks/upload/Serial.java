@@ -1,4 +1,4 @@
-package io.tidemark.sinks.s3;
+package io.tidemark.sinks.upload;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,0 +1,232 @@
+package io.tidemark.sinks.cloud;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tidemark.sinks.ByteRange;
+import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.InvalidName;
+import io.tidemark.sinks.Leftover;
+import io.tidemark.sinks.LifecycleRule;
+import io.tidemark.sinks.LockRule;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.PutOutcome;
+import io.tidemark.sinks.StoreCapabilities;
+import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.StoredObject;
+import io.tidemark.sinks.cloud.CloudService.Content;
+import io.tidemark.sinks.cloud.CloudService.Entry;
+import io.tidemark.sinks.upload.PartPlan;
+import io.tidemark.sinks.upload.Upload;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.SynchronousSink;
+
+/**
+ * Keeps the promises of {@link ObjectStore} on the requests of a {@link CloudService}. It checks the length and range of each answer, and
+ * the order of each listing.
+ *
+ * <p>It has no leftovers: both services delete the parts of an unfinished upload after a week. Google does not list them, and on Azure only
+ * the deletion of the blob would remove them, which could hit an object that another writer has just completed.
+ */
+final class CloudStore implements ObjectStore {
+    private static final int CONCURRENCY = 16;
+    private final CloudService service;
+    private final CloudSettings settings;
+    private final String root;
+    private final StoreCapabilities capabilities;
+
+    CloudStore(CloudService service, CloudSettings settings, String root) {
+        this.service = service;
+        this.settings = settings;
+        this.root = root;
+        this.capabilities = new StoreCapabilities(
+                StoreCapabilities.Durability.SERVICE, CONCURRENCY, new PartPlan(settings.partBytes()).largestObject());
+    }
+
+    @Override
+    public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
+        return Mono.defer(() -> service.put(root + name, new Upload.Object(name, body, Upload.Form.WHOLE_IF_SHORT)));
+    }
+
+    @Override
+    public Mono<PutOutcome> putInPartsIfAbsent(ObjectName name, ObjectBody body) {
+        return Mono.defer(() -> service.put(root + name, new Upload.Object(name, body, Upload.Form.IN_PARTS)));
+    }
+
+    @Override
+    public Flux<ByteBuf> get(ObjectName name) {
+        return present(name, Mono.defer(() -> service.get(root + name, null)))
+                .flatMapMany(content -> content.length() < 0
+                                || content.range() != null && !content.range().equals(whole(content))
+                        ? refused(
+                                content,
+                                new StoreUnavailable(
+                                        getting(name) + "the answer does not say that it has the whole object", null))
+                        : bytes(name, content, content.length()));
+    }
+
+    private static String whole(Content content) {
+        return "bytes 0-" + (content.length() - 1) + "/" + content.length();
+    }
+
+    @Override
+    public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+        if (range.length() == 0) {
+            return present(name, stat(name))
+                    .flatMapMany(object -> range.offset() > object.sizeBytes()
+                            ? Flux.error(beyond(name, range, "the object has " + object.sizeBytes()))
+                            : Flux.empty());
+        }
+        String expected = "bytes " + range.offset() + "-" + (range.end() - 1) + "/";
+        return present(name, Mono.defer(() -> service.get(root + name, range)))
+                .flatMapMany(content -> isExactly(range, expected, content)
+                        ? bytes(name, content, range.length())
+                        : refused(
+                                content,
+                                beyond(
+                                        name,
+                                        range,
+                                        "the store returned "
+                                                + (content.range() == null
+                                                        ? content.length() + " bytes"
+                                                        : content.range()))));
+    }
+
+    /** A server may answer a request for all bytes with the whole object, which has no Content-Range. */
+    private static boolean isExactly(ByteRange range, String expected, Content content) {
+        return content.range() == null
+                ? range.offset() == 0 && content.length() == range.length()
+                : content.range().startsWith(expected);
+    }
+
+    private <T> Mono<T> present(ObjectName name, Mono<T> answer) {
+        return answer.switchIfEmpty(Mono.error(() -> new ObjectMissing(getting(name) + "no such object", null)));
+    }
+
+    /** Ends an answer that is of no use. Without a subscriber, its connection would stay open. */
+    private static Flux<ByteBuf> refused(Content content, StoreException why) {
+        return content.bytes().take(1).onErrorComplete().thenMany(Flux.error(why));
+    }
+
+    private Flux<ByteBuf> bytes(ObjectName name, Content content, long length) {
+        AtomicLong left = new AtomicLong(length);
+        Supplier<StoreException> otherLength = () -> new StoreUnavailable(
+                getting(name) + "the answer announced " + length + " bytes, but had another length", null);
+        return content.bytes()
+                .onErrorMap(
+                        error -> !(error instanceof StoreException),
+                        error -> new StoreUnavailable(getting(name) + "the answer broke off: " + error, error))
+                .<ByteBuf>handle((bytes, sink) -> {
+                    if (left.addAndGet(-bytes.remaining()) < 0) {
+                        sink.error(otherLength.get());
+                    } else if (bytes.hasRemaining()) {
+                        sink.next(Unpooled.wrappedBuffer(bytes));
+                    }
+                })
+                .concatWith(Mono.defer(() -> left.get() == 0 ? Mono.empty() : Mono.error(otherLength.get())));
+    }
+
+    private DamagedObject beyond(ObjectName name, ByteRange range, String answered) {
+        return new DamagedObject(getting(name) + range + " were requested, but " + answered, null);
+    }
+
+    private String getting(ObjectName name) {
+        return "get " + settings.where(root + name) + ": ";
+    }
+
+    @Override
+    public Mono<StoredObject> stat(ObjectName name) {
+        return Mono.defer(() -> service.stat(root + name))
+                .map(entry -> new StoredObject(name, entry.sizeBytes(), entry.modified()));
+    }
+
+    @Override
+    public Flux<StoredObject> list(String prefix) {
+        return list(prefix, "");
+    }
+
+    @Override
+    public Flux<StoredObject> list(String prefix, String after) {
+        return Flux.defer(() -> {
+            ObjectName.requirePrefix(prefix);
+            String from = after.isEmpty() ? "" : root + after;
+            AtomicReference<String> last = new AtomicReference<>("");
+            return service.list(root + prefix, from, null)
+                    .expand(page -> page.next() == null || page.next().isEmpty()
+                            ? Mono.empty()
+                            : service.list(root + prefix, from, page.next()))
+                    .concatMapIterable(CloudService.Page::entries, 1)
+                    .<StoredObject>handle((entry, sink) -> listed(entry, last, sink))
+                    .skipWhile(found -> found.name().value().compareTo(after) <= 0);
+        });
+    }
+
+    private void listed(Entry entry, AtomicReference<String> last, SynchronousSink<StoredObject> sink) {
+        ObjectName name;
+        try {
+            name = ObjectName.of(entry.key().startsWith(root) ? entry.key().substring(root.length()) : "");
+        } catch (InvalidName notOurs) {
+            // Not an object of Tidemark, but for example a folder that was made with a web console.
+            return;
+        }
+        String before = last.getAndSet(name.value());
+        if (name.value().compareTo(before) <= 0) {
+            sink.error(new StoreUnsuitable(
+                    "list " + location() + ": " + name + " came after " + before
+                            + "\nHINT: this store does not sort its listings by their bytes, as with a hierarchical namespace; it cannot be a repository",
+                    null));
+        } else {
+            sink.next(new StoredObject(name, entry.sizeBytes(), entry.modified()));
+        }
+    }
+
+    @Override
+    public Mono<Void> delete(ObjectName name) {
+        return Mono.defer(() -> service.delete(root + name));
+    }
+
+    @Override
+    public Flux<Leftover> leftovers() {
+        return Flux.empty();
+    }
+
+    @Override
+    public Mono<Void> discard(Leftover leftover) {
+        return Mono.error(() -> new InvalidName("no upload of this store: " + leftover.description(), null));
+    }
+
+    @Override
+    public Mono<Void> retain(ObjectName name, Instant until) {
+        return Mono.empty();
+    }
+
+    @Override
+    public Flux<LifecycleRule> lifecycle() {
+        return Flux.defer(() -> service.lifecycle(root));
+    }
+
+    @Override
+    public Mono<LockRule> defaultLock(ObjectName sample) {
+        return Mono.defer(service::defaultLock);
+    }
+
+    @Override
+    public StoreCapabilities capabilities() {
+        return capabilities;
+    }
+
+    @Override
+    public String location() {
+        String place = settings.where(root.substring(0, root.length() - 1));
+        return settings.endpoint() == null ? place : place + " at " + settings.address();
+    }
+}

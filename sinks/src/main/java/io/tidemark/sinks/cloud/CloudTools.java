@@ -1,0 +1,40 @@
+package io.tidemark.sinks.cloud;
+
+import io.tidemark.sinks.upload.PartMemory;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import reactor.core.scheduler.Scheduler;
+import reactor.util.retry.Retry;
+
+/**
+ * What a connection to a cloud needs from the process.
+ *
+ * @param files runs what may block, and the timers
+ * @param partRetry decides how a part of an upload is sent again; called once for each part
+ * @param random any thread may use it
+ * @param environment the variables by which a platform describes its workload identity
+ * @param secret reads the key, signature or credentials that {@link CloudSettings#login} needs. It may block, and fails with {@link
+ *     io.tidemark.sinks.AccessRefused}. It is called again from time to time, so that a replaced file takes effect
+ * @param trusted the certificates of {@link CloudSettings#trust}; empty for those that Java trusts
+ */
+public record CloudTools(
+        PartMemory memory,
+        Scheduler files,
+        Supplier<Retry> partRetry,
+        Clock clock,
+        RandomGenerator random,
+        Map<String, String> environment,
+        Supplier<String> secret,
+        List<X509Certificate> trusted) {
+    /** Returns 32 random hexadecimal digits. */
+    public String randomId() {
+        byte[] id = new byte[16];
+        random.nextBytes(id);
+        return HexFormat.of().formatHex(id);
+    }
+}

@@ -1,0 +1,81 @@
+package io.tidemark.sinks.cloud;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * A credential that is fetched when it is first needed, and again after half of its life. Callers that come meanwhile share one fetch. If a
+ * renewal fails, the old value serves until it expires. Any thread may use it.
+ */
+public final class Renewed {
+    /** A value is not used during its last seconds, because the request needs time to arrive. */
+    private static final Duration MARGIN = Duration.ofSeconds(30);
+
+    private static final Duration AFTER_A_FAILURE = Duration.ofSeconds(30);
+
+    private final Mono<Credential> source;
+    private final Clock clock;
+    private @Nullable Mono<String> running;
+    private @Nullable String value;
+    private Instant renewal = Instant.MIN;
+    private Instant end = Instant.MIN;
+
+    /** @param life how long it is valid from now */
+    public record Credential(String value, Duration life) {
+        @Override
+        public String toString() {
+            return "Credential[valid for " + life + "]";
+        }
+    }
+
+    /** @param source fetches a new credential at each subscription, and ends within a limited time */
+    public Renewed(Mono<Credential> source, Clock clock) {
+        this.source = source;
+        this.clock = clock;
+    }
+
+    public Mono<String> get() {
+        return Mono.defer(this::current);
+    }
+
+    /** Makes the next caller fetch a new value. Call it when the service has refused this one. */
+    public synchronized void forget() {
+        value = null;
+    }
+
+    private synchronized Mono<String> current() {
+        Instant now = clock.instant();
+        if (value != null && (now.isBefore(renewal) || running != null && now.isBefore(end))) {
+            return Mono.just(value);
+        }
+        if (running == null) {
+            running = source.single()
+                    .map(this::fetched)
+                    .onErrorResume(this::failed)
+                    .cache();
+        }
+        return running;
+    }
+
+    private synchronized String fetched(Credential credential) {
+        Instant now = clock.instant();
+        running = null;
+        value = credential.value();
+        renewal = now.plusMillis(credential.life().toMillis() / 2);
+        end = now.plus(credential.life()).minus(MARGIN);
+        return credential.value();
+    }
+
+    private synchronized Mono<String> failed(Throwable error) {
+        Instant now = clock.instant();
+        running = null;
+        if (value == null || !now.isBefore(end)) {
+            return Mono.error(error);
+        }
+        renewal = now.plus(AFTER_A_FAILURE).isBefore(end) ? now.plus(AFTER_A_FAILURE) : end;
+        return Mono.just(value);
+    }
+}

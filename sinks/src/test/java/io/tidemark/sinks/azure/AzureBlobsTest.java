@@ -1,0 +1,276 @@
+package io.tidemark.sinks.azure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.PutOutcome;
+import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.cloud.CloudConnection;
+import io.tidemark.sinks.cloud.CloudSettings.Login;
+import io.tidemark.sinks.cloud.CloudSettings.Vendor;
+import io.tidemark.sinks.testing.cloud.CloudClient;
+import io.tidemark.sinks.testing.cloud.ScriptedHttp;
+import io.tidemark.sinks.testing.cloud.ScriptedHttp.Call;
+import io.tidemark.sinks.testing.cloud.ScriptedHttp.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
+
+final class AzureBlobsTest {
+    private static final ObjectName NAME = ObjectName.of("object");
+    private static final String TIME = "Sat, 26 Dec 2026 10:00:00 GMT";
+    private static final Reply CREATED = Reply.of(201, "").with("x-ms-request-server-encrypted", "true");
+    private static final Reply THERE = Reply.of(200, "")
+            .with("Content-Length", "1")
+            .with("Last-Modified", TIME)
+            .with("x-ms-blob-type", "BlockBlob");
+
+    private final ScriptedHttp server = new ScriptedHttp(call -> error(404, "BlobNotFound"));
+    private final AtomicInteger issued = new AtomicInteger();
+    private final ScriptedHttp tokens = new ScriptedHttp(call -> token());
+    private final CloudClient client = new CloudClient(server.endpoint());
+    private final ObjectStore store = opened(Login.ACCOUNT_KEY).store("prod");
+
+    @AfterEach
+    void stop() {
+        server.close();
+        tokens.close();
+    }
+
+    private CloudConnection opened(Login login) {
+        client.secret.set("a2V5");
+        client.tokensAt(tokens.endpoint());
+        return client.open(Vendor.AZURE, login, "container");
+    }
+
+    private static Reply error(int status, String code) {
+        return Reply.of(status, "<Error><Code>" + code + "</Code><Message>Because.\nRequestId:1</Message></Error>")
+                .with("x-ms-error-code", code)
+                .with("Content-Type", "application/xml");
+    }
+
+    private static Reply page(String next, String... names) {
+        String blobs = Stream.of(names)
+                .map(name -> "<Blob><Name>a+b%/prod/" + name + "</Name><Properties><Last-Modified>" + TIME
+                        + "</Last-Modified><Content-Length>1</Content-Length></Properties></Blob>")
+                .collect(Collectors.joining());
+        return Reply.of(
+                        200,
+                        "<EnumerationResults><Blobs>" + blobs + "</Blobs><NextMarker>" + next
+                                + "</NextMarker></EnumerationResults>")
+                .with("Content-Type", "application/xml")
+                .with("x-ms-request-id", "1");
+    }
+
+    private Reply token() {
+        return Reply.of(200, "{\"access_token\": \"t" + issued.incrementAndGet() + "\", \"expires_in\": \"3600\"}");
+    }
+
+    private String requestOf(ObjectStore other) {
+        assertThat(other.stat(NAME).block()).isNull();
+        return server.calls().get(server.calls().size() - 1);
+    }
+
+    private List<String> names() {
+        return store.list("").map(found -> found.name().value()).collectList().block();
+    }
+
+    private PutOutcome put() {
+        return store.putIfAbsent(NAME, ObjectBody.of(new byte[] {1})).block();
+    }
+
+    private PutOutcome putInParts() {
+        return store.putInPartsIfAbsent(NAME, ObjectBody.of(new byte[] {1})).block();
+    }
+
+    @Test
+    void notFound_ofAContainerOrAProxy_isNoAbsence() {
+        for (Reply notFound : List.of(error(404, "ContainerNotFound"), Reply.of(404, "<html>Not Found</html>"))) {
+            for (Mono<?> call : List.of(
+                    store.stat(NAME),
+                    store.get(NAME).then(),
+                    store.delete(NAME),
+                    store.list("").then())) {
+                server.then(notFound);
+                assertThatThrownBy(call::block)
+                        .isInstanceOf(StoreUnsuitable.class)
+                        .hasMessageContaining("HINT");
+            }
+        }
+    }
+
+    @Test
+    void errors_sayWhetherARetryHelps() {
+        Map.of(
+                        error(403, "AuthorizationPermissionMismatch"),
+                        AccessRefused.class,
+                        error(403, "AuthenticationFailed"),
+                        AccessRefused.class,
+                        error(400, "Md5Mismatch"),
+                        StoreUnavailable.class,
+                        error(500, "OperationTimedOut"),
+                        StoreUnavailable.class,
+                        CREATED.lost(),
+                        StoreUnavailable.class)
+                .forEach((reply, kind) -> {
+                    server.then(reply);
+                    assertThatThrownBy(this::put).isInstanceOf(kind);
+                });
+        server.then(error(503, "ServerBusy"));
+        assertThatThrownBy(this::put)
+                .hasMessageContaining("503 ServerBusy: Because.")
+                .isInstanceOfSatisfying(
+                        StoreUnavailable.class,
+                        e -> assertThat(e.asksToSlowDown()).isTrue());
+        assertThat(server.calls()).as("nothing is repeated here").hasSize(6);
+
+        server.then(error(409, "BlobArchived"), error(409, "BlobImmutableDueToPolicy"));
+        assertThatThrownBy(() -> store.get(NAME).blockLast())
+                .isInstanceOf(StoreUnsuitable.class)
+                .hasMessageContaining("Rehydrate");
+        assertThatThrownBy(() -> store.delete(NAME).block())
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining("immutability policy");
+    }
+
+    @Test
+    void put_carriesItsConditionAndDigest() throws Exception {
+        String md5 = Base64.getEncoder()
+                .encodeToString(MessageDigest.getInstance("MD5").digest(new byte[] {1}));
+        List<String> seen = new CopyOnWriteArrayList<>();
+        Function<Call, Reply> noting = call -> {
+            seen.add(call.parameter("comp") + "," + call.header("If-None-Match") + "," + call.header("Content-MD5"));
+            return CREATED;
+        };
+        server.then(noting).then(noting).then(noting);
+
+        assertThat(List.of(put(), putInParts())).containsOnly(PutOutcome.CREATED);
+        assertThat(seen).containsExactly(",*," + md5, "block,," + md5, "blocklist,*,");
+    }
+
+    @Test
+    void put_whoseBlocksAreGoneOrWhoseNameIsImmutable_isPresentOnlyIfTheObjectIsThere() {
+        server.then(CREATED, error(400, "InvalidBlockList"), THERE);
+        assertThat(putInParts()).isEqualTo(PutOutcome.PRESENT);
+
+        server.then(CREATED, error(400, "InvalidBlockList"));
+        assertThatThrownBy(this::putInParts).isInstanceOf(StoreUnavailable.class);
+
+        server.then(error(409, "BlobImmutableDueToPolicy"), THERE);
+        assertThat(put()).isEqualTo(PutOutcome.PRESENT);
+    }
+
+    @Test
+    void get_thatIsCut_failsAndIsNotRepeated() {
+        server.then(Reply.of(200, new byte[100_000]).with("ETag", "1").cutAfter(50_000));
+
+        assertThatThrownBy(() -> store.get(NAME).doOnNext(ByteBuf::release).blockLast())
+                .isInstanceOf(StoreUnavailable.class);
+        assertThat(server.calls()).hasSize(1);
+    }
+
+    @Test
+    void list_followsItsMarkerOverAnEmptyPage() {
+        server.then(page("one", "a", "folder/"), page("two"), page("", "b"));
+
+        assertThat(names()).containsExactly("a", "b");
+        assertThat(server.calls().get(2)).contains("marker=two");
+    }
+
+    @Test
+    void list_thatIsUnsortedOrCutOrFromAnotherServer_fails() {
+        server.then(page("", "a/b", "a.b"));
+        assertThatThrownBy(this::names).isInstanceOf(StoreUnsuitable.class).hasMessageContaining("does not sort");
+
+        server.then(page("", "a", "b").cutAfter(170));
+        assertThatThrownBy(this::names).isInstanceOf(StoreUnavailable.class);
+
+        server.then(Reply.of(200, "<html></html>").with("Content-Type", "application/xml"));
+        assertThatThrownBy(this::names).isInstanceOf(StoreException.class);
+    }
+
+    @Test
+    void account_withAHierarchicalNamespace_isRefused() {
+        server.then(page(""), Reply.of(200, "").with("x-ms-is-hns-enabled", "true"));
+
+        assertThatThrownBy(
+                        () -> opened(Login.ACCOUNT_KEY).requireSuitable("prod").block())
+                .isInstanceOf(StoreUnsuitable.class)
+                .hasMessageContaining("hierarchical namespace");
+    }
+
+    @Test
+    void signature_isReadAgain_andAWrongOneIsNeitherSentNorShown() {
+        ObjectStore signed = opened(Login.SAS).store("prod");
+        client.secret.set("https://account.example/container?sig=secret");
+        assertThatThrownBy(() -> requestOf(signed))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageNotContaining("secret");
+        assertThat(server.calls()).isEmpty();
+
+        client.secret.set("?sv=1&sig=a%2Bb");
+        assertThat(requestOf(signed)).endsWith("?sv=1&sig=a%2Bb");
+
+        client.secret.set("sv=1&sig=new");
+        client.later.set(Duration.ofMinutes(1));
+        assertThat(requestOf(signed)).endsWith("?sv=1&sig=new");
+    }
+
+    @Test
+    void workloadIdentity_exchangesThePodsCurrentToken(@TempDir Path directory) throws IOException {
+        ObjectStore workload = opened(Login.WORKLOAD).store("prod");
+        assertThatThrownBy(() -> requestOf(workload))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining("AZURE_CLIENT_ID");
+
+        Path pods = Files.writeString(directory.resolve("token"), "first");
+        client.environment.putAll(Map.of(
+                "AZURE_CLIENT_ID",
+                "client",
+                "AZURE_TENANT_ID",
+                "tenant",
+                "AZURE_FEDERATED_TOKEN_FILE",
+                pods.toString()));
+        assertThat(List.of(requestOf(workload), requestOf(workload)))
+                .allMatch(request -> request.endsWith("Bearer t1"));
+
+        Files.writeString(pods, "second");
+        client.later.set(Duration.ofMinutes(31));
+        tokens.then(call -> call.text().endsWith("client_assertion=second") ? token() : Reply.of(400, "{}"));
+        assertThat(requestOf(workload)).endsWith("Bearer t2");
+        assertThat(tokens.calls()).containsOnly("POST /tenant/oauth2/v2.0/token");
+    }
+
+    @Test
+    void managedIdentity_asksTheMetadataService() {
+        ObjectStore managed = opened(Login.METADATA).store("prod");
+        tokens.then(Reply.of(400, "{\"error_description\": \"Identity not found\"}"))
+                .then(call -> call.header("Metadata").equals("true") ? token() : Reply.of(400, ""));
+
+        assertThatThrownBy(() -> requestOf(managed))
+                .isInstanceOf(AccessRefused.class)
+                .hasMessageContaining("Identity not found");
+        assertThat(requestOf(managed)).endsWith("Bearer t1");
+    }
+}
