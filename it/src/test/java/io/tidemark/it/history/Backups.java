@@ -16,7 +16,14 @@ final class Backups {
     private Backups() {}
 
     /** Takes a full or an incremental backup of production, from its files or over the connection. */
-    static void online(History history) throws IOException {
+    static void online(History history) throws IOException, SQLException {
+        if (history.layout().summaries()) {
+            // This sets bits in the visibility maps. Summaries of PostgreSQL before 17.11 do not say when they are
+            // cleared again.
+            for (String table : history.ledger().contents().tables().keySet()) {
+                Cluster.execute(history.production().session(), "VACUUM (TRUNCATE false) " + table);
+            }
+        }
         record(history, history.should(words(history, history.production().server())));
     }
 
@@ -27,7 +34,9 @@ final class Backups {
                 "cluster.prod.connection=" + history.production().cluster().connection(server),
                 "--set",
                 "backup.archive-timeout=" + (history.isHealthy() ? "60s" : "1s"));
-        words.addAll(history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection"))));
+        List<String> way =
+                history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection")));
+        words.addAll(history.layout().summaries() ? List.of() : way);
         return words;
     }
 
@@ -44,7 +53,12 @@ final class Backups {
 
     static void record(History history, Programs.Outcome backup) {
         if (backup.succeeded()) {
-            history.note("backup " + Cluster.label(backup));
+            history.note("backup " + Cluster.label(backup)
+                    + backup.output()
+                            .lines()
+                            .filter(line -> line.startsWith("  changes"))
+                            .findFirst()
+                            .orElse(""));
             history.backups().put(Cluster.label(backup), history.ledger().head());
         }
     }

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,6 +51,9 @@ record Contents(Map<String, Map<Integer, String>> tables, Set<String> databases)
                     rows.merge(row.getInt(1), row.getString(2), (one, other) -> "this row is there twice");
                 }
             }
+            if (!idsInIndex(session, table).equals(List.copyOf(rows.keySet()))) {
+                rows.put(-1, "an index-only scan finds other rows");
+            }
             tables.put(table, rows);
         }
         return new Contents(tables, new TreeSet<>(Cluster.texts(session, """
@@ -68,5 +72,17 @@ record Contents(Map<String, Map<Integer, String>> tables, Set<String> databases)
                                         table.getValue().hashCode()))
                         .collect(Collectors.joining(", "))
                 + "; databases " + databases;
+    }
+
+    /** An index-only scan believes the visibility map, so it returns deleted rows if that map is out of date. */
+    private static List<Integer> idsInIndex(Connection session, String table) throws SQLException {
+        Cluster.execute(session, "SET enable_seqscan = off; SET enable_bitmapscan = off");
+        try {
+            return Cluster.texts(session, "SELECT id FROM " + table + " ORDER BY id").stream()
+                    .map(Integer::valueOf)
+                    .toList();
+        } finally {
+            Cluster.execute(session, "RESET enable_seqscan; RESET enable_bitmapscan");
+        }
     }
 }

@@ -45,7 +45,10 @@ final class Histories {
             }
         }
         System.out.printf(
-                "seed %d passed with %d restores: %s%n",
-                seed, log.stream().filter(line -> line.contains("expected: ")).count(), layout);
+                "seed %d passed with %d restores and %d backups from summaries: %s%n",
+                seed,
+                log.stream().filter(line -> line.contains("expected: ")).count(),
+                log.stream().filter(line -> line.contains("from WAL summaries")).count(),
+                layout);
     }
 }

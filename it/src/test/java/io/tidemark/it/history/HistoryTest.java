@@ -36,6 +36,8 @@ final class HistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyRestore_hasExactlyTheRowsOfItsTarget(long seed) throws Exception {
-        histories.run(seed, Layout.drawn(Histories.random(seed)), history -> history.drawSteps(STEPS));
+        Layout layout = Layout.drawn(Histories.random(seed));
+        // This choice draws nothing, so that it does not change the steps of a seed.
+        histories.run(seed, seed % 3 == 0 ? layout.withSummaries() : layout, history -> history.drawSteps(STEPS));
     }
 }

@@ -12,6 +12,7 @@ import java.util.Random;
  * @param bucket whether the second repository is in a bucket of S3
  * @param processors how many processors Java sees
  * @param encrypted whether pg_tde encrypts tables and WAL
+ * @param summaries whether backups read only what the WAL summaries name
  */
 record Layout(
         Wal wal,
@@ -21,7 +22,27 @@ record Layout(
         boolean bucket,
         boolean daemon,
         int processors,
-        boolean encrypted) {
+        boolean encrypted,
+        boolean summaries) {
+    /** A layout whose backups compare pages. */
+    Layout(
+            Wal wal,
+            boolean tablespace,
+            boolean linkedConfiguration,
+            List<String> repositories,
+            boolean bucket,
+            boolean daemon,
+            int processors,
+            boolean encrypted) {
+        this(wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, false);
+    }
+
+    /** Returns the same layout with {@code backup.changes: summaries}. */
+    Layout withSummaries() {
+        return new Layout(
+                wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, true);
+    }
+
     /** Where {@code pg_wal} is. */
     enum Wal {
         PLAIN,

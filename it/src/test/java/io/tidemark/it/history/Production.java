@@ -60,11 +60,12 @@ final class Production implements AutoCloseable {
         if (layout.bucket()) {
             cluster.inBucket("second", buckets.s3proxy().http());
         }
-        cluster.withKeys(cluster.keys() + """
+        cluster.withKeys(
+                cluster.keys() + """
                   memory: %s/state
                 daemon: { start: never, metrics: "off" }
-                backup: { checkpoint: fast }
-                """.formatted(cluster.directory()));
+                backup: { checkpoint: fast, changes: %s }
+                """.formatted(cluster.directory(), layout.summaries() ? "summaries" : "compare"));
         // A restore in place renames the data directory.
         give(cluster.directory());
         server = cluster.newServer(
@@ -74,6 +75,8 @@ final class Production implements AutoCloseable {
                                 + cluster.product().archiveCommand(),
                         "fsync",
                         "off",
+                        "summarize_wal",
+                        layout.summaries() ? "on" : "off",
                         "wal_retrieve_retry_interval",
                         "100ms",
                         "min_wal_size",

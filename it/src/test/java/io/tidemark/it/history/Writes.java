@@ -91,8 +91,10 @@ final class Writes {
     }
 
     static void create(History history, String table, String where) throws SQLException {
+        // A backup always reads the first MiB of a file, so summaries need longer tables. These have one row in a page.
+        String sparse = history.layout().summaries() ? " WITH (fillfactor = 10)" : "";
         history.commit(
-                "CREATE TABLE " + table + " (id integer PRIMARY KEY, content text NOT NULL)" + where,
+                "CREATE TABLE " + table + " (id integer PRIMARY KEY, content text NOT NULL)" + sparse + where,
                 history.ledger().contents().withTable(table, Map.of()));
     }
 

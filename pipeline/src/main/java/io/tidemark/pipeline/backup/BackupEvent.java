@@ -50,6 +50,11 @@ public final class BackupEvent {
             Severity.INFO,
             "limits.memory is too small to keep all workers busy: more of it makes this backup faster");
 
+    public static final EventKind SUMMARIES_NOT_USED = new EventKind(
+            "TM-BAC-014",
+            Severity.INFO,
+            "the server's WAL summaries cannot be used this time: changed files are read and compared");
+
     private BackupEvent() {}
 
     /** Reports that the backup waits for the server's checkpoint, because nothing else is visible until that is written. */

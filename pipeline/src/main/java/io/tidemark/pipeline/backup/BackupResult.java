@@ -5,6 +5,8 @@ import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.config.BackupDefaults;
+import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,14 +56,33 @@ public record BackupResult(
         CONNECTION
     }
 
-    /** @param why why the server has to send the data; empty if Tidemark reads the files */
-    public record Reading(Way way, String why) {
-        public static final Reading FILES = new Reading(Way.FILES, "");
+    /**
+     * @param why why the server has to send the data; empty if Tidemark reads the files
+     * @param summaries null if they were not asked for
+     */
+    public record Reading(Way way, String why, @Nullable Summaries summaries) {
+        public static final Reading FILES = new Reading(Way.FILES, "", null);
 
         public static Reading connection(String why) {
-            return new Reading(Way.CONNECTION, why);
+            return new Reading(Way.CONNECTION, why, null);
+        }
+
+        public Reading with(Summaries used) {
+            return new Reading(way, why, used);
         }
     }
+
+    /**
+     * What became of {@code backup.changes: summaries}.
+     *
+     * @param changes how the changed pages were found in the end
+     * @param changesWhy why the summaries were not used; null if they were
+     * @param skippedBytes pages that were not read because of the summaries. Files that nobody has touched do not count
+     */
+    public record Summaries(
+            BackupDefaults.Changes changes,
+            @Json.IfPresent @Nullable String changesWhy,
+            long skippedBytes) {}
 
     public BackupResult {
         badFiles = List.copyOf(badFiles);

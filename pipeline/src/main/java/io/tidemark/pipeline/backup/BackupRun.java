@@ -45,8 +45,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -81,6 +83,7 @@ public final class BackupRun implements AutoCloseable {
     private final ConcurrentLinkedQueue<ChunkSlot> slots = new ConcurrentLinkedQueue<>();
     private final List<ManifestLine.Pack> packs = new ArrayList<>();
     private final EntryFindings findings;
+    private volatile Map<String, String> notes = Map.of();
     private EarlierPages earlier = EarlierPages.none("");
 
     /**
@@ -154,6 +157,11 @@ public final class BackupRun implements AutoCloseable {
                     return intents.keep();
                 }))
                 .then(Mono.fromRunnable(detector::requireRightKeys));
+    }
+
+    /** Adds fields to the metadata of the manifest, for the next backup. */
+    public void note(Map<String, String> fields) {
+        notes = Map.copyOf(fields);
     }
 
     /** Renews the intent where it is old, so that this backup still counts as running. */
@@ -324,6 +332,9 @@ public final class BackupRun implements AutoCloseable {
             return builder.end((digest, footer, frames) -> {
                 check.requireWhole(footer);
                 Facts common = Facts.of("manifest", digest, parts.clock().instant(), settings.tool());
+                for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
+                    common = common.with(note.getKey(), note.getValue());
+                }
                 return LiveBytes.into(
                         ManifestFacts.of(common, header, footer, storedBytes(), frames), label, used, packing.used());
             });

@@ -71,4 +71,9 @@ public record BackupSettings(
     long indexBytes() {
         return 2L * sortBytes;
     }
+
+    /** Returns how large the list of blocks that WAL summaries name may be on the heap: a quarter of what the packs take outside of it. */
+    public long changeListBytes() {
+        return packBytes * (uploads + 1) / 4;
+    }
 }

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.backup.online.ServerManifest;
 import io.tidemark.pipeline.backup.online.ServerPieces;
 import io.tidemark.pipeline.backup.online.ServerSession;
 import io.tidemark.pipeline.backup.online.StreamedPieces;
+import io.tidemark.pipeline.backup.online.SummarizedReading;
 import io.tidemark.pipeline.backup.online.TornPages;
 import io.tidemark.pipeline.backup.pack.EarlierLost;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
@@ -80,7 +81,8 @@ public final class OnlineBackup {
             @Nullable Integer maxRateKiB,
             Duration archiveTimeout,
             @Nullable TimelineId timeline,
-            BackupDefaults.Reading reading) {}
+            BackupDefaults.Reading reading,
+            BackupDefaults.Changes changes) {}
 
     /**
      * What a backup would do.
@@ -213,6 +215,7 @@ public final class OnlineBackup {
         private final BackupRun run;
         private final ServerManifest manifest;
         private final OnlineReading reading;
+        private final SummarizedReading summaries;
         private final ServerPieces pieces;
         private final LastWalOfStandby lastWal;
 
@@ -230,8 +233,10 @@ public final class OnlineBackup {
             this.reading = new OnlineReading(server, run.slots(), parts.clock(), manifest);
             Path files = site.dataDirectory();
             this.lastWal = new LastWalOfStandby(parts, session, keys.seen(), files);
+            this.summaries = new SummarizedReading(parts, run, server, node, online.changes());
             this.pieces = way.way() == BackupResult.Way.FILES && files != null
-                    ? new FilePieces(parts, run, session, reading, manifest, node, files, online.checkpoint())
+                    ? new FilePieces(
+                            parts, run, session, reading, manifest, node, files, online.checkpoint(), summaries)
                     : new StreamedPieces(parts, run.label(), session, reading, this::command);
         }
 
@@ -262,7 +267,7 @@ public final class OnlineBackup {
                             .then(Mono.defer(session::now))
                             .map(stopTime -> check(startTime, stopTime)))
                     .flatMap(check -> walArrived(check.header())
-                            .then(Mono.defer(() -> run.publish(check, warnings(), way, began))))
+                            .then(Mono.defer(() -> run.publish(check, warnings(), summaries.report(way), began))))
                     .doOnNext(result -> pieces.requireFoundHereToo()));
         }
 

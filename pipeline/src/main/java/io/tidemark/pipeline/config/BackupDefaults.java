@@ -10,9 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @param maxRateBytes the most bytes a second that the server sends; null for no limit
  * @param archiveTimeout the backup fails if none of the WAL that it needs arrives in the repository for so long
  * @param reading who reads the files of a running server
+ * @param changes how an incremental backup finds what has changed
  */
 public record BackupDefaults(
-        Checkpoint checkpoint, @Nullable Long maxRateBytes, Duration archiveTimeout, Reading reading) {
+        Checkpoint checkpoint, @Nullable Long maxRateBytes, Duration archiveTimeout, Reading reading, Changes changes) {
+    /** How an incremental backup finds the pages that have changed. */
+    public enum Changes {
+        COMPARE,
+        SUMMARIES
+    }
+
     /** The two kinds of checkpoint that PostgreSQL offers for a backup. */
     public enum Checkpoint {
         SPREAD,

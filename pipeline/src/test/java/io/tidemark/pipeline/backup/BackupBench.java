@@ -59,6 +59,7 @@ public final class BackupBench implements AutoCloseable {
     /** File with the principal keys of an encrypted cluster. */
     Path keyRing = Path.of("none");
 
+    BackupDefaults.Changes changes = BackupDefaults.Changes.COMPARE;
     BackupKind wanted = BackupKind.INCREMENTAL;
 
     EventLog events = EventLog.silent();
@@ -143,7 +144,7 @@ public final class BackupBench implements AutoCloseable {
                 parts(targets, shelves.get(0), clock, events),
                 server -> new OnlineBackup.Site(new Node("db1-0a1b2c"), dataDirectory, null),
                 Mono.just(served),
-                new OnlineBackup.Request(CheckpointMode.FAST, null, Duration.ofSeconds(60), said, reading));
+                new OnlineBackup.Request(CheckpointMode.FAST, null, Duration.ofSeconds(60), said, reading, changes));
     }
 
     OnlineBackup online(ServerSession served) {

@@ -85,7 +85,9 @@ public final class ServedCluster implements ServerSession {
     @Nullable
     ServerVerification verification;
 
+    Lsn start = START;
     Lsn stop = STOP;
+    Instant started = SERVER_STARTED;
     TimelineId timeline = TimelineId.FIRST;
     Lsn position = START;
     String history = "1\t0/1000000\tno recovery target specified\n";
@@ -123,7 +125,7 @@ public final class ServedCluster implements ServerSession {
                 BackupOrigin.PRIMARY,
                 timeline,
                 position,
-                SERVER_STARTED,
+                started,
                 settings,
                 List.of("/etc/postgresql/17/main/conf.d/extra.conf", "/srv/pg/postgresql.auto.conf"));
     }
@@ -155,7 +157,7 @@ public final class ServedCluster implements ServerSession {
     private final class Held implements HeldBackup {
         @Override
         public Lsn start() {
-            return START;
+            return start;
         }
 
         @Override
@@ -207,7 +209,7 @@ public final class ServedCluster implements ServerSession {
             List<TablespaceEntry> entries = new ArrayList<>();
             tablespaces.forEach((oid, location) -> entries.add(new TablespaceEntry(oid, location.toString(), 17L)));
             entries.add(new TablespaceEntry(null, null, 2000L));
-            all.add(new Begun(START, timeline, entries));
+            all.add(new Begun(start, timeline, entries));
             for (Map.Entry<Long, Path> tablespace : tablespaces.entrySet()) {
                 all.add(new ArchiveBegun(
                         tablespace.getKey() + ".tar", tablespace.getValue().toString()));
@@ -260,8 +262,8 @@ public final class ServedCluster implements ServerSession {
         return map.toString();
     }
 
-    private static String label() {
-        return "START WAL LOCATION: " + START + " (file 000000010000000000000011)\nCHECKPOINT LOCATION: 0/1100080\n"
+    private String label() {
+        return "START WAL LOCATION: " + start + " (file 000000010000000000000011)\nCHECKPOINT LOCATION: 0/1100080\n"
                 + "BACKUP METHOD: streamed\nBACKUP FROM: primary\nSTART TIME: 2026-11-27 01:59:00 UTC\n"
                 + "LABEL: tidemark\nSTART TIMELINE: 1\n";
     }

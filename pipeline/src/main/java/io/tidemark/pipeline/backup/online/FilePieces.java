@@ -71,7 +71,10 @@ public final class FilePieces implements ServerPieces {
     private final CheckpointMode checkpoint;
     private final OnlineServer server;
     private final ServerManifestWriter text;
+    private final SummarizedReading summaries;
     private final CRC32C crc = new CRC32C();
+    /** Whether pages of the present file were not read. */
+    private boolean inPart;
 
     /** @param root the server's data directory */
     public FilePieces(
@@ -82,7 +85,9 @@ public final class FilePieces implements ServerPieces {
             ServerManifest manifest,
             Node node,
             Path root,
-            CheckpointMode checkpoint) {
+            CheckpointMode checkpoint,
+            SummarizedReading summaries) {
+        this.summaries = summaries;
         this.parts = parts;
         this.run = run;
         this.session = session;
@@ -106,7 +111,13 @@ public final class FilePieces implements ServerPieces {
     }
 
     private Flux<Piece> held(HeldBackup held) {
-        return whileAlive(held, blocking(() -> begun(held)).flatMapMany(this::read))
+        return whileAlive(
+                        held,
+                        blocking(() -> begun(held))
+                                // The summaries may end on a thread of a store, which must not read files.
+                                .flatMap(links ->
+                                        summaries.begin(root, held.start()).then(blocking(() -> links)))
+                                .flatMapMany(this::read))
                 .concatWith(Flux.defer(() -> held.stop()
                         .flatMapMany(
                                 stopped -> blocking(() -> ended(held, stopped)).thenMany(Flux.empty()))))
@@ -212,7 +223,14 @@ public final class FilePieces implements ServerPieces {
     }
 
     private Mono<Piece> piece(LiveReading files, Part part) {
-        return part instanceof Part.Known known ? Mono.just(known.piece()) : blocking(() -> files.read(part));
+        if (part instanceof Part.Known known) {
+            return Mono.just(known.piece());
+        }
+        Part.Stretch stretch = (Part.Stretch) part;
+        return summaries
+                .patch(stretch.file().progress(), stretch.position(), stretch.length())
+                .flatMap(patch -> blocking(() -> files.read(stretch, patch)))
+                .switchIfEmpty(blocking(() -> files.read(stretch)));
     }
 
     /**
@@ -228,11 +246,16 @@ public final class FilePieces implements ServerPieces {
     /** Adds each file to the manifest, with the checksum of what was read. Sees the pieces in their order. */
     private void listed(Piece piece) {
         if (piece instanceof Chunk chunk) {
-            crc.update(chunk.slot().plain(), 0, chunk.length());
+            inPart |= chunk.patch() != null;
+            if (!inPart) {
+                crc.update(chunk.slot().plain(), 0, chunk.length());
+            }
             if (chunk.end() == ChunkEnd.OF_FILE) {
                 SourceFile file = chunk.file().file();
-                Evidence.Sent content = new Evidence.Sent(file.stat().size(), (int) crc.getValue());
+                long size = file.stat().size();
+                Evidence content = inPart ? new Evidence.Sized(size) : new Evidence.Sent(size, (int) crc.getValue());
                 crc.reset();
+                inPart = false;
                 chunk.file().ended(content);
                 list(file, content);
             }
@@ -243,9 +266,13 @@ public final class FilePieces implements ServerPieces {
         }
     }
 
-    private void list(SourceFile file, Evidence.Sent content) {
+    private void list(SourceFile file, Evidence content) {
         try {
-            text.file(file.path(), file.stat().modified(), content);
+            if (content instanceof Evidence.Sent whole) {
+                text.file(file.path(), file.stat().modified(), whole);
+            } else {
+                text.file(file.path(), file.stat().modified(), (Evidence.Sized) content);
+            }
         } catch (IOException e) {
             throw SourceFailure.ofSpill(e);
         }

@@ -3,6 +3,8 @@ package io.tidemark.pipeline.backup.online;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
 import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.parent.PagePatch;
+import io.tidemark.pipeline.backup.parent.PagePlan;
 import io.tidemark.pipeline.backup.source.ChunkEnd;
 import io.tidemark.pipeline.backup.source.ClusterShape;
 import io.tidemark.pipeline.backup.source.Evidence;
@@ -151,11 +153,31 @@ public final class LiveReading implements AutoCloseable {
         }
         Part.Stretch stretch = (Part.Stretch) part;
         ChunkSlot slot = ChunkSlot.from(slots);
-        ByteBuffer into = ByteBuffer.wrap(slot.plain(), 0, stretch.length());
+        fill(slot, stretch, 0, stretch.length());
+        return done(slot, stretch);
+    }
+
+    /** Reads only the changed pages of a chunk. May be called by any thread. */
+    Piece read(Part.Stretch stretch, PagePatch patch) throws IOException {
+        ChunkSlot slot = ChunkSlot.from(slots);
+        if (patch.plan().changed() > 0) {
+            Arrays.fill(slot.plain(), 0, stretch.length(), (byte) 0);
+        }
+        for (PagePlan.Changed run : patch.changed()) {
+            fill(slot, stretch, run.first() * shape.blockSize(), run.count() * shape.blockSize());
+        }
+        return done(slot, stretch).only(patch);
+    }
+
+    private static void fill(ChunkSlot slot, Part.Stretch stretch, int offset, int length) throws IOException {
+        ByteBuffer into = ByteBuffer.wrap(slot.plain(), offset, length);
         while (into.hasRemaining() && stretch.file().read(into, stretch.position() + into.position())) {
             // Everything happens in the condition.
         }
-        Arrays.fill(slot.plain(), into.position(), stretch.length(), (byte) 0);
+        Arrays.fill(slot.plain(), into.position(), offset + length, (byte) 0);
+    }
+
+    private Chunk done(ChunkSlot slot, Part.Stretch stretch) throws IOException {
         if (stretch.file().isDone(stretch.length())) {
             open.remove(stretch.file());
             stretch.file().close();
@@ -219,6 +241,10 @@ public final class LiveReading implements AutoCloseable {
             } catch (ClosedChannelException cancelled) {
                 return false;
             }
+        }
+
+        FileProgress progress() {
+            return progress;
         }
 
         private long size() {

@@ -57,7 +57,7 @@ public record OnlineServer(
             "'block_size','wal_block_size','segment_size','wal_segment_size','data_checksums','data_directory_mode',"
                     + "'data_directory','config_file','hba_file','ident_file','hosts_file','archive_mode','archive_command',"
                     + "'archive_library','full_page_writes','wal_level','shared_preload_libraries',"
-                    + "'pg_tde.wal_encrypt','port'";
+                    + "'pg_tde.wal_encrypt','port','summarize_wal','wal_log_hints'";
 
     private static final String STATE =
             "select pg_is_in_recovery() as standby, extract(epoch from pg_postmaster_start_time()) as started";
@@ -156,7 +156,7 @@ public record OnlineServer(
 
     /** Whether the server encrypts its WAL. Then it certainly has keys, and a copy without them is useless. */
     boolean encryptsWal() {
-        return setting("pg_tde.wal_encrypt").filter("on"::equals).isPresent();
+        return isOn("pg_tde.wal_encrypt");
     }
 
     /**
@@ -212,6 +212,10 @@ public record OnlineServer(
             return Optional.of("archive_mode is off");
         }
         return Optional.empty();
+    }
+
+    boolean isOn(String name) {
+        return setting(name).filter("on"::equals).isPresent();
     }
 
     private Optional<String> setting(String name) {

@@ -55,12 +55,18 @@ public final class ServerManifest implements AutoCloseable {
     private Spill.@Nullable Writer writer;
     private Spill.@Nullable Run run;
     private long length;
+    private boolean sizesAlone;
     private @Nullable InputStream reading;
     private @Nullable FileCut cut;
 
     public ServerManifest(BackupSettings settings, RandomGenerator random) {
         this.spill = new Spill(settings.spillDirectory(), random);
         this.entries = new EntrySort(spill, settings.sortBytes());
+    }
+
+    /** Accepts files without a checksum. A server that sends its data always names one. */
+    void allowSizesAlone() {
+        sizesAlone = true;
     }
 
     /** Appends the next bytes, which are lent. */
@@ -183,7 +189,7 @@ public final class ServerManifest implements AutoCloseable {
         in.endObject();
     }
 
-    private static SortedEntry file(JsonReader in) throws IOException {
+    private SortedEntry file(JsonReader in) throws IOException {
         FilePath path = null;
         long size = -1;
         String algorithm = "";
@@ -200,6 +206,9 @@ public final class ServerManifest implements AutoCloseable {
             }
         }
         in.endObject();
+        if (sizesAlone && path != null && size >= 0 && algorithm.isEmpty()) {
+            return SortedEntry.of(path, new byte[0], new Evidence.Sized(size));
+        }
         if (path == null || size < 0 || !algorithm.equals("CRC32C") || !checksum.matches("[0-9a-f]{8}")) {
             throw new IntegrityFailed("the server's backup manifest names "
                     + (path == null ? "a file without path" : path) + " without size or CRC-32C");

@@ -45,10 +45,24 @@ public final class ServerManifestWriter {
     }
 
     void file(FilePath path, Instant modified, Evidence.Sent content) throws IOException {
-        add(before + "{ " + name(path) + ", \"Size\": " + content.size() + ", \"Last-Modified\": \""
-                + MODIFIED.format(modified) + "\", \"Checksum-Algorithm\": \"CRC32C\", \"Checksum\": \""
-                // PostgreSQL prints the bytes in the order in which they lie in memory, the lowest first.
-                + HexFormat.of().toHexDigits(Integer.reverseBytes(content.crc32c())) + "\" }");
+        // PostgreSQL prints the bytes in the order in which they lie in memory, the lowest first.
+        String checksum = HexFormat.of().toHexDigits(Integer.reverseBytes(content.crc32c()));
+        file(
+                path,
+                modified,
+                content.size(),
+                ", \"Checksum-Algorithm\": \"CRC32C\", \"Checksum\": \"" + checksum + "\"");
+    }
+
+    /** Adds a file without a checksum. {@code pg_verifybackup} then compares only its size. */
+    void file(FilePath path, Instant modified, Evidence.Sized content) throws IOException {
+        into.allowSizesAlone();
+        file(path, modified, content.size(), "");
+    }
+
+    private void file(FilePath path, Instant modified, long size, String checksum) throws IOException {
+        add(before + "{ " + name(path) + ", \"Size\": " + size + ", \"Last-Modified\": \"" + MODIFIED.format(modified)
+                + "\"" + checksum + " }");
         before = ",\n";
         if (pending.size() >= FLUSH_BYTES) {
             flush();

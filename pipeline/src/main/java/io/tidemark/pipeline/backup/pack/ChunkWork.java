@@ -4,6 +4,7 @@ import com.github.luben.zstd.ZstdCompressCtx;
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.backup.parent.KnownFile;
+import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.parent.PagePlan;
 import io.tidemark.pipeline.backup.source.FailedPage;
 import io.tidemark.pipeline.backup.source.Piece.Chunk;
@@ -93,7 +94,23 @@ public final class ChunkWork implements AutoCloseable {
         }
     }
 
+    /** The pages that were not read are zeros in the slot, which pass the decryption and the checks. */
+    private Findings patched(Chunk chunk, PagePatch patch, Tools tools) {
+        PagePlan plan = patch.plan();
+        List<PageSpan> bare = plan.changed() == 0 ? List.of() : opened(chunk, tools);
+        byte[] plain = chunk.slot().plain();
+        List<FailedPage> failed =
+                plan.changed() > 0 && chunk.file().checksPages() ? failed(chunk, plain, tools) : List.of();
+        long[] digests =
+                patch.digests(page -> tools.digests.entry(ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
+        return new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
+    }
+
     private Findings findings(Chunk chunk, KnownFile known, Tools tools) {
+        PagePatch patch = chunk.patch();
+        if (patch != null) {
+            return patched(chunk, patch, tools);
+        }
         List<PageSpan> bare = opened(chunk, tools);
         // Must come before the compression: both write into the slot's packed array if the file is damaged.
         List<FailedPage> failed = chunk.file().checksPages() && chunk.encryption() != Encryption.CLOSED
@@ -114,6 +131,10 @@ public final class ChunkWork implements AutoCloseable {
         if (plan.isAllChanged()) {
             return new Storing.Whole(compressed(chunk.slot(), chunk.length(), tools));
         }
+        return partly(chunk, plan, tools);
+    }
+
+    private Storing partly(Chunk chunk, PagePlan plan, Tools tools) {
         gather(plan, chunk.slot().plain());
         int length = plan.changed() * pageBytes;
         return new Storing.Partly(plan, length == 0 ? 0 : compressed(chunk.slot(), length, tools));

@@ -81,6 +81,15 @@ public final class EncryptionDetector implements AutoCloseable {
         if (!(piece instanceof Chunk chunk)) {
             return Mono.just(piece);
         }
+        return chunk.firstPage() > 0
+                ? judged(chunk)
+                : judged(chunk).doOnNext(judged -> {
+                    Encryption found = chunk.file().encryption();
+                    chunk.file().firstJudged(found == null || chunk.file() == doubted ? null : found.state());
+                });
+    }
+
+    private Mono<Piece> judged(Chunk chunk) {
         Encryption known = chunk.file().encryption();
         if (known != null) {
             return chunk.file() == doubted
@@ -90,10 +99,10 @@ public final class EncryptionDetector implements AutoCloseable {
         SourceFile file = chunk.file().file();
         RelationSegment relation = file.relation();
         if (relation == null) {
-            Mono<Piece> judged = Mono.fromSupplier(() -> decided(chunk, ofOther(file.path())));
+            Mono<Piece> other = Mono.fromSupplier(() -> decided(chunk, ofOther(file.path())));
             return keys.isEmpty() && isKeyFile(file.path())
-                    ? watch.lookAgain(file.path()).then(judged)
-                    : judged;
+                    ? watch.lookAgain(file.path()).then(other)
+                    : other;
         }
         if (PageChecksum.isZero(chunk.slot().plain(), 0, chunk.length())) {
             return Mono.just(chunk);

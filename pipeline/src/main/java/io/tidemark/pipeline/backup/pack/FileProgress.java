@@ -9,6 +9,7 @@ import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageChecksums;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
  * What is known of one file so far: where its chunks are stored, the digests of its pages, and which pages are bad. Chunks are
@@ -44,6 +46,11 @@ public final class FileProgress {
     private @Nullable Encryption encryption;
 
     private boolean checksHeaders;
+
+    /** The state that the first chunk has proven; null if it has left a doubt. */
+    private volatile @Nullable FileState proven;
+
+    private final Sinks.Empty<Void> firstJudged = Sinks.empty();
 
     /** Set by the reader before it passes on the last chunk. */
     private @Nullable Evidence evidence;
@@ -115,7 +122,7 @@ public final class FileProgress {
     }
 
     /** Returns a page's block number in the relation fork. */
-    long block(long page) {
+    public long block(long page) {
         return firstBlock + page;
     }
 
@@ -150,6 +157,22 @@ public final class FileProgress {
     @Nullable
     Encryption encryption() {
         return encryption;
+    }
+
+    /** @param certain how the first chunk has shown the file to be stored; null if later chunks have to decide */
+    void firstJudged(@Nullable FileState certain) {
+        proven = certain;
+        var unused = firstJudged.tryEmitEmpty();
+    }
+
+    /** Completes when the encryption of the first chunk has been examined. */
+    public Mono<Void> firstJudged() {
+        return firstJudged.asMono();
+    }
+
+    /** Returns whether the first chunk has proven that the whole file is stored in this state. */
+    public boolean isCertainly(FileState state) {
+        return proven == state;
     }
 
     void setEncryption(Encryption found) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -136,6 +138,26 @@ public final class EarlierPages {
     /** Returns the backup that the new one builds on; null for a full backup. */
     public @Nullable BackupLabel parent() {
         return parent == null ? null : parent.label();
+    }
+
+    /** Returns the header of that backup; null for a full backup. */
+    public @Nullable Header header() {
+        return parent;
+    }
+
+    public int pageBytes() {
+        return pageBytes;
+    }
+
+    /** Returns how the parent has stored a file in which it found no bad or torn page; null for all other files, and if an interrupted backup has stored it since. */
+    public @Nullable FileState soundState(FilePath path) {
+        FileIndex.Entry known = files.find(path);
+        return known == null
+                ? null
+                : Stream.of(FileState.PLAIN, FileState.OPENED)
+                        .filter(state -> known.sound() == FileIndex.sound(path, state))
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Returns the interrupted backups that the new one continues. */

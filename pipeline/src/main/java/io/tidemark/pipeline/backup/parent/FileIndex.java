@@ -2,8 +2,10 @@ package io.tidemark.pipeline.backup.parent;
 
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.FileState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,8 @@ final class FileIndex {
     private static final int LENGTH = 32;
     private static final int CHECKSUM = 36;
     private static final int KIND = 40;
-    private static final int PLACE_BYTES = 44;
+    private static final int SOUND = 44;
+    private static final int PLACE_BYTES = 48;
 
     private ByteBuffer table = ByteBuffer.allocate(FIRST_ROOM * PLACE_BYTES);
     private int size;
@@ -40,8 +43,13 @@ final class FileIndex {
      * @param stamp hash of what the file system said of it; 0 if that is unknown or must not be trusted
      * @param crc32c of the file's bytes, if it has a stamp
      * @param kind further properties, as a number that the code which fills the index defines
+     * @param sound see {@link #sound}; 0 if none of its pages may be taken over without reading it
      */
-    record Entry(ChunkReference layout, long stamp, int crc32c, int kind) {
+    record Entry(ChunkReference layout, long stamp, int crc32c, int kind, int sound) {
+        Entry(ChunkReference layout, long stamp, int crc32c, int kind) {
+            this(layout, stamp, crc32c, kind, 0);
+        }
+
         /** For a file that has to be read again. */
         static Entry of(ChunkReference layout) {
             return new Entry(layout, 0, 0, 0);
@@ -90,7 +98,8 @@ final class FileIndex {
                         table.getInt(place + LENGTH)),
                 table.getLong(place + STAMP),
                 table.getInt(place + CHECKSUM),
-                table.getInt(place + KIND));
+                table.getInt(place + KIND),
+                table.getInt(place + SOUND));
     }
 
     private void store(long hash, Entry entry) {
@@ -103,7 +112,8 @@ final class FileIndex {
                 .putInt(place + STORED_LENGTH, entry.layout().storedLength())
                 .putInt(place + LENGTH, entry.layout().length())
                 .putInt(place + CHECKSUM, entry.crc32c())
-                .putInt(place + KIND, entry.kind());
+                .putInt(place + KIND, entry.kind())
+                .putInt(place + SOUND, entry.sound());
     }
 
     /** Returns the position of the hash in the table, or of the free place where it belongs. */
@@ -134,6 +144,13 @@ final class FileIndex {
             hash = (hash ^ next & 0xff) * 0x100000001b3L;
         }
         return spread(hash);
+    }
+
+    /** Returns a number that says that a file was stored in this state without any fault. It is a second hash of the path too, and never 0. */
+    static int sound(FilePath path, FileState state) {
+        CRC32C crc = new CRC32C();
+        crc.update(path.bytes());
+        return (int) crc.getValue() << 2 | state.ordinal() + 1;
     }
 
     /** Returns a hash of the values, which is never 0. */

@@ -5,7 +5,9 @@ import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.catalog.manifest.PageList;
 import io.tidemark.pipeline.catalog.manifest.PageRun;
+import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +81,35 @@ public final class KnownFile {
         return changed == digests.length || isScattered(runs, changed, digests.length)
                 ? PagePlan.allChanged(digests.length)
                 : new PagePlan(runs, changed);
+    }
+
+    /**
+     * Decides which pages of a chunk are read, if only the named ones can have changed. Pages that the earlier backup does not have, or has in
+     * packs that must not be used, are read too.
+     *
+     * @param named counted from the chunk's start
+     * @return null if the whole chunk has to be read
+     */
+    public @Nullable PagePatch patch(long firstPage, int count, BitSet named) {
+        long[] digests = new long[count];
+        for (int at = 0; at < count && firstPage + at < pages.size(); at++) {
+            long known = pages.get((int) firstPage + at);
+            digests[at] = named.get(at) ? ~known : known;
+        }
+        PagePlan plan = plan(firstPage, digests);
+        return plan.isAllChanged() ? null : new PagePatch(plan, digests, bare(firstPage, count));
+    }
+
+    private BitSet bare(long firstPage, int count) {
+        BitSet bare = new BitSet();
+        for (PageSpan span : layout.zeros()) {
+            long from = Math.max(0, span.firstPage() - firstPage);
+            long to = Math.min(count, span.firstPage() + span.count() - firstPage);
+            if (from < to) {
+                bare.set((int) from, (int) to);
+            }
+        }
+        return bare;
     }
 
     private boolean isKnown(long page, long digest) {

@@ -60,18 +60,23 @@ final class ParentReading {
 
     /** Returns the file's place in the index. Files with damaged pages get no stamp, so that they are read again. */
     private FileIndex.Entry entry(StoredFile file, ChunkReference layout) {
+        if (file.state() == FileState.AS_FOUND || file.checksums().state() == PageChecksums.State.FAILED) {
+            return FileIndex.Entry.of(layout);
+        }
+        boolean isVerified = file.checksums().equals(PageChecksums.VERIFIED);
+        int sound = isVerified || file.checksums().equals(PageChecksums.NONE)
+                ? FileIndex.sound(file.path(), file.state())
+                : 0;
         Seen seen = file.seen();
         if (seen == null
                 || !seen.modified().isBefore(settled)
-                || !seen.changed().isBefore(settled)
-                || file.state() == FileState.AS_FOUND
-                || file.checksums().state() == PageChecksums.State.FAILED) {
-            return FileIndex.Entry.of(layout);
+                || !seen.changed().isBefore(settled)) {
+            return new FileIndex.Entry(layout, 0, 0, 0, sound);
         }
-        int checksums = file.checksums().equals(PageChecksums.VERIFIED) ? EarlierPages.VERIFIED : UNCHECKED;
+        int checksums = isVerified ? EarlierPages.VERIFIED : UNCHECKED;
         int capture = file.tdeKey() == null ? 0 : captures.indexOf(file.tdeKey()) + 1;
         return new FileIndex.Entry(
-                layout, EarlierPages.stamp(file.size(), seen), seen.crc32c(), checksums | capture << 2);
+                layout, EarlierPages.stamp(file.size(), seen), seen.crc32c(), checksums | capture << 2, sound);
     }
 
     /**

@@ -67,9 +67,23 @@ public sealed interface Evidence {
         }
     }
 
+    /** For a file of a running server that was read in part, so that its checksum is not known. */
+    record Sized(long size) implements Evidence {
+        @Override
+        public Kind kind() {
+            return Kind.SIZED;
+        }
+
+        @Override
+        public void writeTo(DataOutputStream out) throws IOException {
+            out.writeLong(size);
+        }
+    }
+
     enum Kind {
         UNTOUCHED,
-        SENT
+        SENT,
+        SIZED
     }
 
     Kind kind();
@@ -87,6 +101,7 @@ public sealed interface Evidence {
         return switch (Kind.values()[in.readByte()]) {
             case UNTOUCHED -> Untouched.readFrom(in);
             case SENT -> Sent.readFrom(in);
+            case SIZED -> new Sized(in.readLong());
         };
     }
 }

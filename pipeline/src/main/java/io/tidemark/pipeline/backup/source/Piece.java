@@ -3,6 +3,7 @@ package io.tidemark.pipeline.backup.source;
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
 import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.parent.PagePlan;
 import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.Encryption;
@@ -10,6 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The unit in which a data directory is read, from disk or from a server: a chunk of a file, or an entry without content. */
 public sealed interface Piece {
@@ -40,6 +42,7 @@ public sealed interface Piece {
      * @param end whether this is the file's last chunk
      * @param encryption how the bytes were encrypted when they were read
      * @param findings empty before the work
+     * @param patch null if all pages were read
      */
     record Chunk(
             FileProgress file,
@@ -48,10 +51,16 @@ public sealed interface Piece {
             int length,
             ChunkEnd end,
             Encryption encryption,
-            Findings findings)
+            Findings findings,
+            @Nullable PagePatch patch)
             implements Piece {
         public static Chunk read(FileProgress file, ChunkSlot slot, long firstPage, int length, ChunkEnd end) {
-            return new Chunk(file, slot, firstPage, length, end, Encryption.NONE, Findings.NONE);
+            return new Chunk(file, slot, firstPage, length, end, Encryption.NONE, Findings.NONE, null);
+        }
+
+        /** Returns the same chunk, of which only the changed pages were read. If there are any, the slot has zeros in place of the others. */
+        public Chunk only(PagePatch read) {
+            return new Chunk(file, slot, firstPage, length, end, encryption, findings, read);
         }
 
         /** Returns the length of a file's next chunk. The bytes after the last whole page are a chunk of their own. */
@@ -61,11 +70,11 @@ public sealed interface Piece {
         }
 
         public Chunk under(Encryption found) {
-            return new Chunk(file, slot, firstPage, length, end, found, findings);
+            return new Chunk(file, slot, firstPage, length, end, found, findings, patch);
         }
 
         public Chunk with(Findings found) {
-            return new Chunk(file, slot, firstPage, length, end, encryption, found);
+            return new Chunk(file, slot, firstPage, length, end, encryption, found, patch);
         }
     }
 

@@ -218,7 +218,8 @@ public final class BackupCommand implements Verb {
                         : option("--checkpoint", Settings.BACKUP_CHECKPOINT, checkpoint),
                 rate,
                 configured.archiveTimeout(),
-                read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read));
+                read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read),
+                configured.changes());
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));
     }
 

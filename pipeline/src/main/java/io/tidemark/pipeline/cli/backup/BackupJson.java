@@ -77,7 +77,9 @@ final class BackupJson {
             Instant stopTime) {}
 
     record Reading(
-            BackupResult.Way read, @Json.IfPresent @Nullable String readWhy) {}
+            BackupResult.Way read,
+            @Json.IfPresent @Nullable String readWhy,
+            @Json.Inline BackupResult.@Nullable Summaries summaries) {}
 
     record Place(long oid, String location) {}
 
@@ -161,7 +163,7 @@ final class BackupJson {
     }
 
     private static Reading of(BackupResult.Reading reading) {
-        return new Reading(reading.way(), reading.why().isEmpty() ? null : reading.why());
+        return new Reading(reading.way(), reading.why().isEmpty() ? null : reading.why(), reading.summaries());
     }
 
     private static Encryption of(TdeSummary summary) {

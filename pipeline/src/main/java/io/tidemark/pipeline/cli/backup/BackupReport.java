@@ -70,6 +70,10 @@ final class BackupReport {
         Reading reading = result.reading();
         if (reading != null) {
             lines.add(reading(reading));
+            BackupResult.Summaries summaries = reading.summaries();
+            if (summaries != null && parent != null) {
+                lines.add(changes(summaries));
+            }
         }
         lines.add("  repositories  " + String.join(", ", result.repositories()));
         result.dropped().forEach((name, why) -> lines.add("  not in        " + name + ": " + Printable.of(why)));
@@ -78,6 +82,14 @@ final class BackupReport {
         result.warnings().forEach(warning -> lines.add("  left out      " + Printable.of(warning)));
         badFiles(result, lines);
         return lines;
+    }
+
+    private static String changes(BackupResult.Summaries summaries) {
+        String why = summaries.changesWhy();
+        return "  changes       "
+                + (why == null
+                        ? "from WAL summaries, which saved reading " + Amounts.size(summaries.skippedBytes())
+                        : "found by comparing pages: " + Printable.of(why));
     }
 
     private static String reading(Reading reading) {

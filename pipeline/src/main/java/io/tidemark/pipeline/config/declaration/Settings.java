@@ -263,18 +263,8 @@ public final class Settings {
                     + " says why.",
             "5m");
 
-    public static final Setting<BackupDefaults.Reading> BACKUP_READ = new Setting<>(
-            "backup.read",
-            new Choice<>(List.of(
-                    new Choice.Word<>("auto", BackupDefaults.Reading.AUTO),
-                    new Choice.Word<>("files", BackupDefaults.Reading.FILES),
-                    new Choice.Word<>("connection", BackupDefaults.Reading.CONNECTION))),
-            "auto",
-            Disclosure.OPEN,
-            "Who reads the data of a running server. `files`: Tidemark reads the data directory with several workers, which is faster and"
-                    + " puts less load on the server. For this it must run on the server's host as the owner of the files, with a role that may call"
-                    + " pg_backup_start. `connection`: the server sends the data. `auto`: `files` if that is possible and backup.max-rate is not set.",
-            "auto");
+    public static final Setting<BackupDefaults.Reading> BACKUP_READ = ReadingSettings.READ;
+    public static final Setting<BackupDefaults.Changes> BACKUP_CHANGES = ReadingSettings.CHANGES;
 
     public static final Setting<Long> RESTORE_RANGE_SIZE = new Setting<>(
             "restore.range-size",
@@ -323,6 +313,7 @@ public final class Settings {
             BACKUP_MAX_RATE,
             BACKUP_ARCHIVE_TIMEOUT,
             BACKUP_READ,
+            BACKUP_CHANGES,
             RESTORE_RANGE_SIZE,
             RESTORE_PARALLEL));
 

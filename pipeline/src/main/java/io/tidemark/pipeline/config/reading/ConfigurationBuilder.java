@@ -80,7 +80,8 @@ final class ConfigurationBuilder {
                         values.required(Settings.BACKUP_CHECKPOINT),
                         values.orNull(Settings.BACKUP_MAX_RATE),
                         values.required(Settings.BACKUP_ARCHIVE_TIMEOUT),
-                        values.required(Settings.BACKUP_READ)),
+                        values.required(Settings.BACKUP_READ),
+                        values.required(Settings.BACKUP_CHANGES)),
                 new RestoreSettings(
                         values.required(Settings.RESTORE_RANGE_SIZE), values.required(Settings.RESTORE_PARALLEL)),
                 new Limits(

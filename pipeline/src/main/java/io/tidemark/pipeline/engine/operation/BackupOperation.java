@@ -135,7 +135,8 @@ public final class BackupOperation {
                 rate == null ? null : (int) (rate >> 10),
                 asked.archiveTimeout(),
                 timeline,
-                asked.reading());
+                asked.reading(),
+                asked.changes());
     }
 
     /** Returns what a backup of the running server would contain, and checks that it may be taken. */

@@ -1,0 +1,63 @@
+package io.tidemark.pipeline.backup.parent;
+
+import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntToLongFunction;
+
+/**
+ * A chunk of which only some pages are read, because the server says that the others are as the parent backup has them. Pages are counted
+ * from the chunk's start.
+ */
+public final class PagePatch {
+    private final PagePlan plan;
+    private final long[] digests;
+    private final BitSet bare;
+    private final BitSet read = new BitSet();
+
+    /**
+     * @param digests the parent's; those of pages that are read mean nothing
+     * @param bare pages that the parent has found unencrypted in an encrypted file
+     */
+    PagePatch(PagePlan plan, long[] digests, BitSet bare) {
+        this.plan = plan;
+        this.digests = digests;
+        this.bare = bare;
+        changed().forEach(run -> read.set(run.first(), run.first() + run.count()));
+    }
+
+    public PagePlan plan() {
+        return plan;
+    }
+
+    /** Returns the pages that are read and stored. */
+    public List<PagePlan.Changed> changed() {
+        return plan.runs().stream()
+                .filter(PagePlan.Changed.class::isInstance)
+                .map(PagePlan.Changed.class::cast)
+                .toList();
+    }
+
+    /** Returns the digests of all pages, given a way to compute that of a page which was read. */
+    public long[] digests(IntToLongFunction ofPage) {
+        long[] all = digests.clone();
+        read.stream().forEach(page -> all[page] = ofPage.applyAsLong(page));
+        return all;
+    }
+
+    /** Returns all pages that are not encrypted, given those that were found in the chunk as it was read. */
+    public List<PageSpan> bare(List<PageSpan> found) {
+        BitSet now = new BitSet();
+        found.forEach(span -> now.set((int) span.firstPage(), (int) (span.firstPage() + span.count())));
+        now.and(read);
+        BitSet all = (BitSet) bare.clone();
+        all.andNot(read);
+        all.or(now);
+        List<PageSpan> spans = new ArrayList<>();
+        for (int at = all.nextSetBit(0); at >= 0; at = all.nextSetBit(all.nextClearBit(at))) {
+            spans.add(new PageSpan(at, all.nextClearBit(at) - at));
+        }
+        return spans;
+    }
+}
