@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -57,7 +58,44 @@ static bool leave_the_caller(void)
     return chdir("/") == 0;
 }
 
-int start_in_background(char **program)
+/* PostgreSQL restarts all sessions if a child ends with another code than 0 or 1, or by a signal. So the keeper takes no signal, keeps the
+ * server's protection against the kernel's OOM killer, and has a name that "pkill -9 -f tidemark" does not match. Never returns. */
+static void keep(char **own)
+{
+    static const char name[] = "keeper";
+    prctl(PR_SET_NAME, name);
+    size_t room = strlen(own[0]);
+    for (char **word = own; *word != NULL; word++)
+        memset(*word, 0, strlen(*word));
+    memcpy(own[0], name, room < sizeof name ? room : sizeof name - 1);
+    DIR *descriptors = opendir("/proc/self/fd");
+    const struct dirent *entry;
+    while (descriptors != NULL && (entry = readdir(descriptors)) != NULL)
+        if (entry->d_name[0] != '.' && atoi(entry->d_name) != dirfd(descriptors))
+            close(atoi(entry->d_name));
+    int unchanged = chdir("/");
+    (void)unchanged;
+    while (wait(NULL) >= 0 || errno == EINTR)
+        ;
+    _exit(0);
+}
+
+/* Returns only in the process that is to run the program: with true, or with false if there is no such process. */
+static bool leave_keeper_behind(char **own)
+{
+    sigset_t all;
+    sigfillset(&all);
+    sigprocmask(SIG_SETMASK, &all, NULL);
+    /* The keeper also adopts what the program leaves behind. */
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
+    pid_t child = fork();
+    if (child > 0)
+        keep(own);
+    return child == 0;
+}
+
+/* "own" is NULL if no keeper is needed. */
+static int start(char **own, char **program)
 {
     int failure[2];
     if (pipe2(failure, O_CLOEXEC) != 0) {
@@ -70,12 +108,12 @@ int start_in_background(char **program)
         setsid();
         pid_t second = fork();
         if (second == 0) {
-            if (leave_the_caller())
+            if ((own == NULL || leave_keeper_behind(own)) && leave_the_caller())
                 execv(program[0], program);
         }
         int why = errno;
         if (second <= 0 && write(failure[1], &why, sizeof why) < 0)
-            _exit(CANNOT_START);
+            _exit(1);
         _exit(0);
     }
     int why = first < 0 ? errno : 0;
@@ -91,4 +129,14 @@ int start_in_background(char **program)
         return 0;
     dprintf(STDERR_FILENO, "tidemark: cannot start %s: %s\n", program[0], strerror(why));
     return CANNOT_START;
+}
+
+int start_in_background(char **program)
+{
+    return start(NULL, program);
+}
+
+int start_below_keeper(char **own, char **program)
+{
+    return start(own, program);
 }

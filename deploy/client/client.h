@@ -23,4 +23,8 @@ size_t write_request(char *text, size_t size, int count, char **arguments);
 /* Starts a program that continues to run after its caller has ended. Returns 0 when the program has started. */
 int start_in_background(char **program);
 
+/* Does the same where PostgreSQL is the first process, and so adopts what is left behind. The program becomes the child of a keeper, which
+ * ends with 0 however the program ends. "own" are the arguments of this process, which the keeper overwrites. */
+int start_below_keeper(char **own, char **program);
+
 #endif

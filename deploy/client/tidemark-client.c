@@ -194,10 +194,13 @@ int main(int count, char **arguments)
         ;
     if (descriptor >= 0)
         close(descriptor);
-    if (count < 2 || (strcmp(arguments[1], "--start") == 0 && count < 3)) {
-        dprintf(STDERR_FILENO, "usage: tidemark-client ARGUMENT... | --start PROGRAM ARGUMENT...\n");
+    bool kept = count > 1 && strcmp(arguments[1], "--start-kept") == 0;
+    if (count < 2 || ((kept || strcmp(arguments[1], "--start") == 0) && count < 3)) {
+        dprintf(STDERR_FILENO, "usage: tidemark-client ARGUMENT... | --start PROGRAM ARGUMENT... | --start-kept PROGRAM ARGUMENT...\n");
         return 2;
     }
+    if (kept)
+        return start_below_keeper(arguments, arguments + 2);
     if (strcmp(arguments[1], "--start") == 0)
         return start_in_background(arguments + 2);
 

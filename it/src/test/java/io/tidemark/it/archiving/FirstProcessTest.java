@@ -45,7 +45,7 @@ final class FirstProcessTest {
     }
 
     @Test
-    void killedArchiver_doesNotRestartSessions_ifPostgresIsTheFirstProcess() throws Exception {
+    void killedDaemonOrArchiver_doesNotRestartSessions_ifPostgresIsTheFirstProcess() throws Exception {
         assumeTrue(isPermitted(), "needs: unshare --pid, for which this is not root");
         cluster.initRepositories();
         PostgresServer server = cluster.newServer(Map.of(), "--wal-segsize=1");
@@ -59,7 +59,12 @@ final class FirstProcessTest {
             assertThat(Files.readAllLines(postmasterPid(server))).startsWith("1");
             try (Connection session = server.connect()) {
                 archive(session);
-                assertThat(cluster.killDaemons()).as("daemons").isZero();
+                Cluster.await(
+                        server,
+                        () -> Files.exists(cluster.directory().resolve("state/daemon.socket")),
+                        "the daemon listens");
+                archive(session);
+                assertThat(cluster.killDaemons()).as("daemons").isOne();
                 killJavaWhileItArchives(session, server);
                 archive(session);
             }

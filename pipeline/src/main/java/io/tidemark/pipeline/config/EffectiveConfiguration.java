@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.config;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,5 +37,17 @@ public record EffectiveConfiguration(Configuration configuration, List<Line> lin
     public EffectiveConfiguration {
         lines = List.copyOf(lines);
         remarks = List.copyOf(remarks);
+    }
+
+    /** Returns the files that the settings name, such as keys, certificates and credentials. They need not exist. Blocks. */
+    public List<Path> namedFiles() {
+        List<Path> files = new ArrayList<>();
+        for (Line line : lines()) {
+            String path = line.value().startsWith("file:") ? line.value().substring("file:".length()) : line.value();
+            if (path.startsWith("/") && path.indexOf(0) < 0 && !Files.isDirectory(Path.of(path))) {
+                files.add(Path.of(path));
+            }
+        }
+        return files;
     }
 }

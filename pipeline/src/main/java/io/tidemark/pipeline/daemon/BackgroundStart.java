@@ -80,7 +80,7 @@ public final class BackgroundStart {
             if (whyNot == null) {
                 places.get(0).make();
                 touch(places.get(0).lastStart());
-                run();
+                run(isPostmaster(lines(dataDirectory.resolve("postmaster.pid"))) ? "--start-kept" : "--start");
             } else {
                 events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", whyNot));
             }
@@ -97,10 +97,6 @@ public final class BackgroundStart {
         if (server.isEmpty()) {
             return "no server runs in " + dataDirectory;
         }
-        if (isPostmaster(server)) {
-            return "PostgreSQL is the first process here: it would take the daemon for one of its own processes, and"
-                    + " restart when the daemon ends";
-        }
         if (server.size() > STATUS_LINE && server.get(STATUS_LINE).strip().equals("stopping")) {
             return "the server is stopping";
         }
@@ -113,13 +109,14 @@ public final class BackgroundStart {
     }
 
     /**
-     * Returns whether PostgreSQL is process 1, as in many containers. The daemon would then become a child of PostgreSQL when
-     * the command ends.
+     * Returns whether PostgreSQL may be process 1, as in many containers. It would then adopt the daemon, and restart all sessions if that is
+     * killed. So the client puts a keeper between the two.
      */
     private boolean isPostmaster(List<String> server) throws IOException {
         String first = String.join("", lines(processes.resolve("1/comm"))).strip();
         return first.equals("postgres")
                 || first.equals("postmaster")
+                || server.isEmpty()
                 || server.get(0).strip().equals("1");
     }
 
@@ -148,9 +145,9 @@ public final class BackgroundStart {
         Files.setLastModifiedTime(file, FileTime.from(clock.instant()));
     }
 
-    private void run() throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                program.client().toString(), "--start", program.launcher().toString()));
+    private void run(String how) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of(program.client().toString(), how, program.launcher().toString()));
         command.addAll(program.options());
         command.addAll(List.of("daemon", Reception.IF_BACKGROUND));
         ProcessBuilder builder =

@@ -9,8 +9,6 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.json.Json;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * configuration cannot be used, this is reported, and the old one stays in force.
  */
 final class ConfigurationWatch implements StatusReport {
-    private static final String SECRET_IN_FILE = "file:";
 
     private final DaemonSetup setup;
     private final DaemonWork work;
@@ -131,23 +128,9 @@ final class ConfigurationWatch implements StatusReport {
         Map<Path, String> states = new TreeMap<>();
         states.put(setup.configurationFile(), ReadFileState.orWhyNot(setup.configurationFile()));
         if (configuration != null) {
-            for (EffectiveConfiguration.Line line : configuration.lines()) {
-                Path file = file(line.value());
-                if (file != null && !Files.isDirectory(file)) {
-                    states.put(file, ReadFileState.orWhyNot(file));
-                }
-            }
+            configuration.namedFiles().forEach(file -> states.put(file, ReadFileState.orWhyNot(file)));
         }
         return states;
-    }
-
-    private static @Nullable Path file(String value) {
-        String path = value.startsWith(SECRET_IN_FILE) ? value.substring(SECRET_IN_FILE.length()) : value;
-        try {
-            return path.startsWith("/") ? Path.of(path) : null;
-        } catch (InvalidPathException noPath) {
-            return null;
-        }
     }
 
     @Override

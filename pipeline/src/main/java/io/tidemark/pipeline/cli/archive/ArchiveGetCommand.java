@@ -71,9 +71,9 @@ public final class ArchiveGetCommand implements Verb {
     @Nullable
     String asOf;
 
-    /** Returns whether the command reads an earlier state of the repositories, which a daemon does not see. */
-    public boolean readsEarlierState() {
-        return asOf != null;
+    /** Returns the time at which the buckets are read; null for the present. */
+    public @Nullable Instant asOf() {
+        return asOf == null ? null : fixedTime(asOf);
     }
 
     /** Returns the name of the file to fetch. */
@@ -88,11 +88,10 @@ public final class ArchiveGetCommand implements Verb {
                 context.cluster(),
                 Path.of(""),
                 (origin, repositories, fetcher, request) -> fetcher.fetch(request)));
-        if (asOf == null) {
-            return await(NextTimeDaemon.after(answer, context));
+        if (asOf != null) {
+            context.readAsOf(fixedTime(asOf));
         }
-        context.readAsOf(fixedTime(asOf));
-        return await(answer);
+        return await(NextTimeDaemon.after(answer, context));
     }
 
     /** A time such as "10 minutes ago" would be another one for each segment. */

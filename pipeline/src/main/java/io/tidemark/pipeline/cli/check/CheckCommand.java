@@ -86,15 +86,24 @@ public final class CheckCommand implements Verb {
         ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
         List<Finding> findings = new ArrayList<>();
+        Mono<String> status = daemonStatus(context).cache();
         new CheckOperation(context, cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
-                .run(archiveCommand, scheduleTaken(context, cluster.name()), finding -> {
-                    findings.add(finding);
-                    if (!json && !nagios) {
-                        PrintStream lines = lines(context, weight(finding.verdict()));
-                        CheckReport.lines(finding, context.console().reportIsColoured())
-                                .forEach(lines::println);
-                    }
-                });
+                .run(
+                        archiveCommand,
+                        status.map(said -> HostMetrics.takesBackups(said, cluster.name()))
+                                .defaultIfEmpty(false),
+                        new DaemonProbe(
+                                context.configuration().daemon(),
+                                context.installation().libraries().resolve("tidemark-client"),
+                                status),
+                        finding -> {
+                            findings.add(finding);
+                            if (!json && !nagios) {
+                                PrintStream lines = lines(context, weight(finding.verdict()));
+                                CheckReport.lines(finding, context.console().reportIsColoured())
+                                        .forEach(lines::println);
+                            }
+                        });
         return new CheckReport(
                 cluster.name(),
                 findings,
@@ -102,13 +111,14 @@ public final class CheckCommand implements Verb {
                 deadline);
     }
 
-    /** Returns whether the running daemon takes backups of the cluster. Only a service does so. */
-    private static Mono<Boolean> scheduleTaken(CommandContext context, String cluster) {
+    /** Returns the status of this user's daemon as JSON; empty if none runs. */
+    private static Mono<String> daemonStatus(CommandContext context) {
         return Mono.fromCallable(() -> {
                     StringBuilder said = new StringBuilder();
                     return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files())
                                     .statusAsJson(said::append)
-                            && HostMetrics.takesBackups(said.toString(), cluster);
+                            ? said.toString()
+                            : null;
                 })
                 .subscribeOn(context.files());
     }

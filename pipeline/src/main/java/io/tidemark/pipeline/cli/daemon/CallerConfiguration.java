@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.daemon;
 
-import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
@@ -27,10 +27,10 @@ final class CallerConfiguration {
             @Nullable String config, List<String> set, Map<String, String> environment, Path workingDirectory) {}
 
     /** @param file null if there was no configuration file */
-    private record Reading(@Nullable FileStamp file, Configuration configuration) {}
+    private record Reading(@Nullable FileStamp file, EffectiveConfiguration configuration) {}
 
     /** Returns the configuration for a call, and fails as the command would. Blocks. */
-    Configuration of(Call call, GlobalOptions options) {
+    EffectiveConfiguration of(Call call, GlobalOptions options) {
         Words words = new Words(options.config(), options.set(), call.environment(), call.workingDirectory());
         FileStamp stamp = stamp(words);
         synchronized (readings) {
@@ -39,9 +39,8 @@ final class CallerConfiguration {
                 return known.configuration();
             }
         }
-        Configuration read = ConfigurationReader.read(
-                        words.config(), words.set(), words.environment(), words.workingDirectory())
-                .configuration();
+        EffectiveConfiguration read =
+                ConfigurationReader.read(words.config(), words.set(), words.environment(), words.workingDirectory());
         synchronized (readings) {
             if (readings.size() >= KEPT) {
                 readings.clear();

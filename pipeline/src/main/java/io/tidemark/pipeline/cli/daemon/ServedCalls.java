@@ -11,12 +11,14 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.service.InForce;
+import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
@@ -26,7 +28,10 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -37,12 +42,14 @@ import reactor.core.scheduler.Scheduler;
  */
 final class ServedCalls implements CallHandler {
     private final InForce<Service> service;
+    private final OtherServices others;
     private final FileNotes notes;
     private final Scheduler files;
     private final CallerConfiguration callers = new CallerConfiguration();
 
     /** @param notes the log that the service reports to */
-    ServedCalls(InForce<Service> service, FileNotes notes, Scheduler files) {
+    ServedCalls(InForce<Service> service, OtherServices others, FileNotes notes, Scheduler files) {
+        this.others = others;
         this.service = service;
         this.notes = notes;
         this.files = files;
@@ -52,6 +59,8 @@ final class ServedCalls implements CallHandler {
     public Mono<CallOutcome> handle(Call call, Told told) {
         return Mono.defer(() -> service.use(now -> answered(now, call, told)))
                 .subscribeOn(files)
+                .onErrorResume(
+                        OtherServices.NotServed.class, why -> declined(Printable.of(String.valueOf(why.getMessage()))))
                 .onErrorResume(
                         error -> error instanceof CancellationException || !(error instanceof Error),
                         error -> declined(Printable.of(SystemWords.of(error))));
@@ -64,11 +73,35 @@ final class ServedCalls implements CallHandler {
             return declined("help is the command's own");
         }
         return switch (contract) {
-            case ARCHIVE_COMMAND -> push(now, call, HandParser.archivePush(words), told);
-            case RESTORE_COMMAND -> get(now, call, HandParser.archiveGet(words), told);
+            case ARCHIVE_COMMAND -> {
+                Invocation push = HandParser.archivePush(words);
+                yield served(now, call, push, null, fitting -> push(fitting, call, push, told));
+            }
+            case RESTORE_COMMAND -> {
+                Invocation get = HandParser.archiveGet(words);
+                yield served(
+                        now,
+                        call,
+                        get,
+                        ((ArchiveGetCommand) get.verb()).asOf(),
+                        fitting -> get(fitting, call, get, told));
+            }
             case TABLE, NAGIOS, ARCHIVE_WRAPPER, RESTORE_WRAPPER ->
                 declined("only archive-push and archive-get are answered");
         };
+    }
+
+    /** Does the work with the daemon's own service if the caller has the same configuration, and otherwise with one for the caller's. */
+    private Mono<CallOutcome> served(
+            Service own,
+            Call call,
+            Invocation invocation,
+            @Nullable Instant asOf,
+            Function<Service, Mono<CallOutcome>> work) {
+        EffectiveConfiguration asked = callers.of(call, invocation.options());
+        return asOf == null && asked.configuration().archivesLike(own.configuration())
+                ? work.apply(own)
+                : others.use(asked, own.context().effective(), asOf, work);
     }
 
     private static Mono<CallOutcome> declined(String why) {
@@ -77,9 +110,6 @@ final class ServedCalls implements CallHandler {
 
     private Mono<CallOutcome> push(Service now, Call call, Invocation invocation, Told told) {
         GlobalOptions options = invocation.options();
-        if (!callers.of(call, options).archivesLike(now.configuration())) {
-            return declined("the daemon works with another configuration");
-        }
         Path file = ((ArchivePushCommand) invocation.verb()).file();
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
         Path dataDirectory = Origin.directory(cluster.dataDirectory(), call.workingDirectory());
@@ -112,13 +142,8 @@ final class ServedCalls implements CallHandler {
 
     private Mono<CallOutcome> get(Service now, Call call, Invocation invocation, Told told) {
         GlobalOptions options = invocation.options();
-        if (!callers.of(call, options).archivesLike(now.configuration())) {
-            return declined("the daemon works with another configuration");
-        }
         ArchiveGetCommand command = (ArchiveGetCommand) invocation.verb();
-        if (command.readsEarlierState()) {
-            return declined("the daemon reads the repositories as they are now");
-        }
+
         ClusterSettings cluster = now.configuration().cluster(options.cluster());
         return command.answered(now.context(), cluster, call.workingDirectory(), now.recoveries()::fetch)
                 .onErrorResume(

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
 import io.tidemark.pipeline.daemon.service.InForce;
+import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
@@ -28,6 +29,7 @@ import reactor.core.publisher.Mono;
 final class ServedWork implements DaemonWork {
     private final CommandContext daemon;
     private final FileNotes notes;
+    private final OtherServices others;
     private final HostMetrics metrics;
     private final Disposable looking;
     /** Null for a daemon in the background, which opens no port. */
@@ -45,6 +47,8 @@ final class ServedWork implements DaemonWork {
         Engine engine = daemon.engine();
         EventLog events = daemon.events();
         this.notes = new FileNotes(events);
+        // The metrics are those of the daemon's own clusters, so these services do not count.
+        this.others = new OtherServices(other -> daemon.with(other, Occasion.SERVICE, notes), engine.files());
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
@@ -68,7 +72,7 @@ final class ServedWork implements DaemonWork {
         Served now = served;
         if (now == null) {
             InForce<Service> first = new InForce<>(next);
-            served = new Served(first, new ServedCalls(first, notes, daemon.files()));
+            served = new Served(first, new ServedCalls(first, others, notes, daemon.files()));
         } else {
             now.service().replace(next);
         }
@@ -97,6 +101,10 @@ final class ServedWork implements DaemonWork {
         Served now = served;
         return now == null
                 ? backups
-                : backups.and(Mono.fromRunnable(now.service()::dispose).subscribeOn(daemon.files()));
+                : backups.and(Mono.fromRunnable(() -> {
+                            now.service().dispose();
+                            others.dispose();
+                        })
+                        .subscribeOn(daemon.files()));
     }
 }

@@ -16,7 +16,7 @@ public final class DaemonSettings {
             "auto",
             Disclosure.OPEN,
             "Whether archive-push and archive-get start a daemon in the background if none answers, so that the next segments take"
-                    + " only milliseconds. They never do so where PostgreSQL is the first process of a container. `never`: they use only a"
+                    + " only milliseconds. `never`: they use only a"
                     + " service that you start yourself.",
             "auto");
 

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.check.host.KeysProbe;
 import io.tidemark.pipeline.check.host.SpaceProbe;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
+import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
@@ -78,7 +79,7 @@ public final class CheckOperation {
      * @param archiveCommand that the server should have
      * @param scheduled whether a service on this host takes the cluster's backups
      */
-    public void run(ExpectedCommand archiveCommand, Mono<Boolean> scheduled, Consumer<Finding> findings) {
+    public void run(ExpectedCommand archiveCommand, Mono<Boolean> scheduled, Probe daemon, Consumer<Finding> findings) {
         List<RepositorySettings> settings = context.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(this::repository).toList();
@@ -99,6 +100,7 @@ public final class CheckOperation {
         if (cluster.schedule().isSet()) {
             run.add("schedule", report -> ConfigurationProbe.schedule(report, cluster, scheduled));
         }
+        run.add("daemon", daemon);
         addServer(run, state, archiveCommand, keyServices);
         addRepositories(run, state.system().cache(), repositories);
         Duration left = deadline.minus(MARGIN);

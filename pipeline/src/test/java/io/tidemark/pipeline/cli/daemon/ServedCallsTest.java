@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.service.InForce;
+import io.tidemark.pipeline.daemon.service.OtherServices;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
@@ -50,19 +52,28 @@ final class ServedCallsTest {
 
     private Path file;
     private InForce<Service> service;
+    private OtherServices others;
     private ServedCalls calls;
+    private final List<EffectiveConfiguration> opened = new ArrayList<>();
 
     @BeforeEach
     void open() throws IOException {
         file = directory.resolve("tidemark.yaml");
         write(directory.resolve("repo"));
         service = new InForce<>(new Service(context()));
-        calls = new ServedCalls(service, new FileNotes(EventLog.silent()), engine.files());
+        others = new OtherServices(
+                other -> {
+                    opened.add(other);
+                    return context().with(other, Occasion.SERVICE, EventLog.silent());
+                },
+                engine.files());
+        calls = new ServedCalls(service, others, new FileNotes(EventLog.silent()), engine.files());
     }
 
     @AfterEach
     void close() {
         service.dispose();
+        others.dispose();
         engine.files().dispose();
     }
 
@@ -105,10 +116,48 @@ final class ServedCallsTest {
     }
 
     @Test
-    void callers_withAnotherConfiguration_areDeclined() {
-        assertThat(push("--set", "compression.level=5")).isInstanceOf(CallOutcome.Declined.class);
+    void callers_withAnotherConfiguration_areServedByIt_untilAFileThatItNamesChanges() throws IOException {
+        assertThat(push("--set", "compression.level=5")).isInstanceOf(CallOutcome.Ended.class);
+        assertThat(push("--set", "compression.level=5")).isInstanceOf(CallOutcome.Ended.class);
+        assertThat(opened)
+                .singleElement()
+                .satisfies(other ->
+                        assertThat(other.configuration().compression().level()).isEqualTo(5));
+
+        Files.writeString(directory.resolve("box.key"), "a new key");
+        assertThat(push("--set", "compression.level=5")).isInstanceOf(CallOutcome.Ended.class);
+        assertThat(opened).hasSize(2);
+    }
+
+    @Test
+    void callers_withMoreConfigurationsThanAreKept_areAllServed() {
+        for (int level = 2; level < 14; level++) {
+            assertThat(push("--set", "compression.level=" + level)).isInstanceOf(CallOutcome.Ended.class);
+        }
+        assertThat(opened).hasSize(12);
+    }
+
+    @Test
+    void callers_whoseConfigurationIsMissingOrNeedsTheirEnvironment_areDeclined() {
         assertThat(push("--config", "/nowhere.yaml")).isInstanceOf(CallOutcome.Declined.class);
+        assertThat(push("--set", "repository.far.s3.bucket=far-away"))
+                .isInstanceOfSatisfying(
+                        CallOutcome.Declined.class,
+                        declined -> assertThat(declined.why()).contains("\"far\" takes credentials"));
+        assertThat(push(
+                        "--set",
+                        "repository.far.s3.bucket=far-away",
+                        "--set",
+                        "repository.far.s3.region=eu-west-3",
+                        "--set",
+                        "repository.far.s3.access-key=env:ID",
+                        "--set",
+                        "repository.far.s3.secret-key=env:SECRET"))
+                .isInstanceOfSatisfying(
+                        CallOutcome.Declined.class,
+                        declined -> assertThat(declined.why()).contains("-key from its environment"));
         assertThat(said).isEmpty();
+        assertThat(opened).isEmpty();
     }
 
     /** A service may use more memory than a command, and show its metrics at another address than the file says. */
@@ -120,14 +169,16 @@ final class ServedCallsTest {
 
     /** The answer holds only for the repositories that the caller means, from the moment on when the file names them. */
     @Test
-    void callers_afterTheFileHasChanged_areDeclinedUntilTheDaemonHasReadIt() throws IOException {
+    void callers_afterTheFileHasChanged_areServedByTheNewOneAtOnce() throws IOException {
         assertThat(push()).isInstanceOf(CallOutcome.Ended.class);
-
+        assertThat(opened).isEmpty();
         write(directory.resolve("another"));
-        assertThat(push()).isInstanceOf(CallOutcome.Declined.class);
-        service.replace(new Service(context()));
 
         assertThat(push()).isInstanceOf(CallOutcome.Ended.class);
+        assertThat(opened)
+                .singleElement()
+                .satisfies(other ->
+                        assertThat(other.lines()).anyMatch(line -> line.value().endsWith("/another")));
     }
 
     @Test

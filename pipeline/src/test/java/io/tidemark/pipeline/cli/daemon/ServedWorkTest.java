@@ -75,10 +75,10 @@ final class ServedWorkTest {
                 keys: { memory: %1$s/memory, provider: { box: { file: %1$s/box.key } }, recipients: [ { provider: box } ] }
                 """.formatted(directory, port));
         Files.createDirectory(directory.resolve("repository"));
-        initRepository();
+        initRepository(file);
     }
 
-    private void initRepository() throws IOException, InterruptedException {
+    private void initRepository(Path configuration) throws IOException, InterruptedException {
         Process init = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
@@ -86,7 +86,7 @@ final class ServedWorkTest {
                         System.getProperty("java.class.path"),
                         "io.tidemark.pipeline.Main",
                         "--config",
-                        file.toString(),
+                        configuration.toString(),
                         "init",
                         "--without-recovery-key")
                 .directory(directory.toFile())
@@ -212,6 +212,29 @@ final class ServedWorkTest {
         assertThat(repository(cluster).get("surveyed").isJsonNull()).isTrue();
         assertThat(repository(cluster).get("problem").isJsonNull()).isTrue();
         assertThatThrownBy(this::scraped).isInstanceOf(ConnectException.class);
+        work.end().block();
+    }
+
+    @Test
+    void callerWithAFileOfItsOwn_archivesIntoItsRepository_andFetchesFromIt() throws Exception {
+        Path other = Files.writeString(
+                directory.resolve("other.yaml"),
+                Files.readString(file).replace("/repository }", "/elsewhere }").replace("/memory,", "/other-memory,"));
+        Files.createDirectory(directory.resolve("elsewhere"));
+        initRepository(other);
+        ServedWork work = work(Kind.BACKGROUND);
+
+        for (List<String> words : List.of(
+                List.of("archive-push", "pg_wal/" + SEGMENT), List.of("archive-get", SEGMENT, "pg_wal/RECOVERYXLOG"))) {
+            Call call = new Call(
+                    directory, data, new Call.Place(1, 2), 1, words, Map.of("TIDEMARK_CONFIG", other.toString()));
+            assertThat(work.handle(call, Told.nobody()).block(Duration.ofSeconds(60)))
+                    .isEqualTo(new CallOutcome.Ended(0));
+        }
+
+        assertThat(data.resolve("pg_wal/RECOVERYXLOG")).hasSameBinaryContentAs(data.resolve("pg_wal/" + SEGMENT));
+        assertThat(directory.resolve("elsewhere"))
+                .isDirectoryRecursivelyContaining(object -> object.toString().endsWith(SEGMENT));
         work.end().block();
     }
 }
