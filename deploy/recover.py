@@ -16,6 +16,9 @@ end it knows whether the object was complete and has the right size and SHA-256.
 
 If NAME is corrupt and has a second object (NAME.again.DIGEST, from archive-push or verify --repair), that one is read.
 
+If NAME is a WAL segment that was never archived, it is put together from streamed pieces. Zeros follow where they end, so
+recovery ends there. A hole between pieces is an error.
+
 A pack is written as its chunks, one after the other, and then its index (JSON lines, from the offset `index` in the
 facts on). --facts writes an object's facts instead of its content. If the recovery key is encrypted, the program asks
 for its passphrase, or reads it from the first line of the file in --passphrase-file.
@@ -511,8 +514,8 @@ def write_all(content):
         view = view[os.write(1, view) :]
 
 
-def write_file(sealed, facts, frames):
-    """Decompresses the frames to standard output, and compares the result with the facts."""
+def write_file(sealed, facts, frames, skipped: int = 0):
+    """Decompresses the frames to standard output, without the first `skipped` bytes, and compares the result with the facts."""
     # The format's largest window is 8 MiB. zstd refuses frames that need more memory.
     zstd = subprocess.Popen(
         ["zstd", "-d", "-c", "-q", "--no-progress", "--memory=8388608"],
@@ -547,7 +550,7 @@ def write_file(sealed, facts, frames):
                 raise Refused(INTEGRITY, f"{sealed.name} expands to more than the {facts['size']} bytes of its facts")
             if not of_frames:
                 digest.update(piece)
-            write_all(piece)
+            write_all(piece[max(0, skipped - (size - len(piece))) :])
         feeder.join()
         said = zstd.stderr.read(2000).decode("utf-8", "replace").strip()
         zstd.wait()
@@ -610,6 +613,53 @@ def open_object(root: str, name: str, cluster: str, keys: list[bytes]) -> Sealed
         return sealed
 
 
+# ---- streamed WAL, which stands in for a segment that was never archived
+
+SEGMENT_NAME = re.compile(r"([0-9]+)/wal/([0-9A-F]{8})/[0-9A-F]{16}/\2([0-9A-F]{8})([0-9A-F]{8})")
+PIECE_NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})(\.again\.[0-9a-f]{16})?")
+
+
+def pieces_in(root: str, directory: str) -> list[tuple[int, int, str]]:
+    """Returns start, end and name of each piece of a timeline. Of those with the same start, the longest comes first."""
+    try:
+        found = [PIECE_NAME.fullmatch(file) for file in os.listdir(os.path.join(root, directory))]
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    pieces = {(int(name[1], 16), int(name[2], 16), f"{directory}/{name[1]}-{name[2]}") for name in found if name}
+    return sorted(pieces, key=lambda piece: (piece[0], -piece[1]))
+
+
+def write_streamed(root: str, name: str, cluster: str, keys: list[bytes]) -> str | None:
+    """Writes a segment from its pieces, and returns what to tell the user. Returns None if NAME has no pieces."""
+    segment = SEGMENT_NAME.fullmatch(name)
+    pieces = pieces_in(root, f"{segment[1]}/stream/{segment[2]}") if segment else []
+    if not segment or not pieces:
+        return None
+    size = field(read_facts(open_object(root, pieces[0][2], cluster, keys))[0], "segmentSize", int, pieces[0][2])
+    first = (int(segment[3], 16) << 32) + int(segment[4], 16) * size
+    if not any(first <= start < first + size for start, _, _ in pieces):
+        return None
+    written = first
+    for start, end, piece in pieces:
+        if end <= written or written == first + size:
+            continue
+        if start > written or end > first + size:
+            raise Refused(INTEGRITY, f"the streamed WAL of {name} ends at {lsn_text(written)}, and a later piece is there: {piece}")
+        sealed = open_object(root, piece, cluster, keys)
+        facts, _, frames = read_facts(sealed)
+        if facts["size"] != end - start:
+            raise Refused(INTEGRITY, f"{piece} holds {facts['size']} bytes, its name says {end - start}")
+        write_file(sealed, facts, frames, written - start)
+        written = end
+    for at in range(written, first + size, 1 << 16):
+        write_all(bytes(min(1 << 16, first + size - at)))
+    return "streamed to its end" if written == first + size else f"streamed up to {lsn_text(written)}, with zeros after that"
+
+
+def lsn_text(position: int) -> str:
+    return f"{position >> 32:X}/{position & 0xFFFFFFFF:X}"
+
+
 # ---- the command
 
 
@@ -653,7 +703,15 @@ def recover(options):
         opener = RecoveryKey(options.recovery_key, options.passphrase_file)
     cluster = read_marker(options.root_directory)
     keys = open_keyset(options.root_directory, cluster, opener, options.root)
-    sealed = open_object(options.root_directory, options.name, cluster, keys)
+    try:
+        sealed = open_object(options.root_directory, options.name, cluster, keys)
+    except FileNotFoundError:
+        streamed = None if options.facts else write_streamed(options.root_directory, options.name, cluster, keys)
+        if streamed is None:
+            raise
+        os.close(1)
+        note(f"{options.name}: not archived, {streamed}: good")
+        return
     facts, text, frames = read_facts(sealed)
     if options.facts:
         write_all(text + b"\n")

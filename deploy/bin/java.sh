@@ -78,13 +78,13 @@ if [ "$verb" = daemon ] && processors=$(nproc 2>/dev/null) && [ "$processors" -g
 fi
 case $verb in
     archive-push | archive-get) options="$options -Xmx96m" ;;
-    # The daemon runs all the time, so it uses little memory: it reuses its buffers, and gives back unused heap.
+    # The daemon and the receiver run all the time, so they use little memory: they reuse their buffers, and give back unused heap.
     # Netty would make two pools of buffers for each processor, and each takes 4 MiB at least.
-    daemon) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m $heap -XX:MaxNewSize=24m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
+    daemon | receive) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m $heap -XX:MaxNewSize=24m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
     *) options="$options -XX:MaxRAMPercentage=25" ;;
 esac
 # By default the C library keeps the memory that the compression library has released, separately for each thread.
-[ "$verb" != daemon ] || export MALLOC_ARENA_MAX=2
+[ "$verb" != daemon ] && [ "$verb" != receive ] || export MALLOC_ARENA_MAX=2
 # Processes that hold keys must not write their memory to a dump.
 options="$options -XX:-HeapDumpOnOutOfMemoryError -XX:ErrorFile=/dev/null -XX:-CreateCoredumpOnCrash -XX:+CrashOnOutOfMemoryError"
 # shellcheck disable=SC3045 # dash, bash and busybox support it; in other shells it fails silently

@@ -48,6 +48,40 @@ tests:
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
 
+  - name: TidemarkSlotFillsWal
+    interval: 1m
+    input_series:
+      - series: 'tidemark_wal_slot_retained_bytes{instance="fires",cluster="c",slot="tidemark"}'
+        values: 3000x20
+      - series: 'tidemark_wal_slot_retained_bytes{instance="fires",cluster="c",slot="standby"}'
+        values: 0x20
+      - series: 'tidemark_wal_slot_retained_bytes{instance="quiet",cluster="c",slot="tidemark"}'
+        values: 1000x20
+      - series: 'tidemark_wal_disk_free_bytes{instance="fires",cluster="c"}'
+        values: 10000x20
+      - series: 'tidemark_wal_disk_free_bytes{instance="quiet",cluster="c"}'
+        values: 10000x20
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkSlotFillsWal",alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkReceiverStopped
+    interval: 1m
+    input_series:
+      - series: 'tidemark_receive_streaming{instance="fires",cluster="c"}'
+        values: 0x5
+      - series: 'tidemark_receive_streaming{instance="quiet",cluster="c"}'
+        values: 1x5
+      - series: 'tidemark_receive_streaming{instance="quiet-failover",cluster="c"}'
+        values: 1x3 0 1
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkReceiverStopped",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
   - name: TidemarkWalDiskFillsUp
     interval: 1m
     input_series:

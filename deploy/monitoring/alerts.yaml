@@ -58,6 +58,30 @@ groups:
             First make room or enlarge the disk; never delete anything in pg_wal by hand. Then find out why archiving stands: `tidemark daemon
             status`.
 
+      - alert: TidemarkSlotFillsWal
+        expr: tidemark_wal_slot_retained_bytes > ignoring (slot) group_left () tidemark_wal_disk_free_bytes / 4
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replication slot {{ $labels.slot }} of {{ $labels.cluster }} keeps {{ $value | humanize1024 }}B of WAL"
+          description: >-
+            PostgreSQL keeps all WAL that the slot's receiver or standby has not confirmed. That is more than a quarter of the free space of pg_wal.
+          action: >-
+            Start what reads the slot, or drop the slot with pg_drop_replication_slot(). max_slot_wal_keep_size sets a limit.
+
+      - alert: TidemarkReceiverStopped
+        expr: tidemark_receive_streaming == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The WAL of {{ $labels.cluster }} is not streamed"
+          description: >-
+            A lost server would cost the commits of its last segment. If the receiver is synchronous, all commits hang.
+          action: >-
+            The log of the service says why, under the code TM-RCV-002.
+
       - alert: TidemarkWalUnreadable
         expr: tidemark_wal_readable == 0
         for: 10m

@@ -45,7 +45,7 @@ final class ArchitectureTest {
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("io.tidemark");
 
-    private static final String[] VERBS = {"archive", "backup", "restore"};
+    private static final String[] VERBS = {"archive", "backup", "restore", "receive"};
 
     /** Left may use right. Packages that share a cell may use each other only as the test of cycles allows. */
     private static final String[][] LAYERS = {

@@ -58,7 +58,6 @@ final class MainTest {
     @Test
     void commandsThatFail_endInTheTablesCodes_andSayWhy() throws Exception {
         assertThat(run("bakc").code()).isEqualTo(2);
-        assertThat(run("receive").code()).isEqualTo(3);
 
         Ended push = run("archive-push", "--quiet", "--set", "limits.wrokers=1", "pg_wal/000000010000000000000001");
         assertThat(push.code()).isEqualTo(2);

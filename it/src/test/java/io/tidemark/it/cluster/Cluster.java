@@ -10,6 +10,7 @@ import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -265,6 +266,15 @@ public final class Cluster implements AutoCloseable {
 
     /** Does the same with a bucket that exists. */
     public Cluster inBucket(String repository, S3Server server, String bucket) {
+        return inBucket(repository, server, bucket, server.endpoint());
+    }
+
+    /** Does the same with a new bucket that is reached through a proxy. */
+    public Cluster inBucket(String repository, S3Server server, URI proxy) {
+        return inBucket(repository, server, server.newBucket(), proxy);
+    }
+
+    private Cluster inBucket(String repository, S3Server server, String bucket, URI endpoint) {
         environment
                 .scratch()
                 .givenFile(name + "/" + repository + ".id", ascii(server.owner().accessKey()));
@@ -278,11 +288,7 @@ public final class Cluster implements AutoCloseable {
                 repository,
                 "s3: { bucket: %s, prefix: it/, endpoint: \"%s\", access-key: \"file:%s.id\", secret-key: \"file:%s.secret\"%s }"
                         .formatted(
-                                bucket,
-                                server.endpoint(),
-                                directory.resolve(repository),
-                                directory.resolve(repository),
-                                trust));
+                                bucket, endpoint, directory.resolve(repository), directory.resolve(repository), trust));
         configure();
         return this;
     }
@@ -560,6 +566,18 @@ public final class Cluster implements AutoCloseable {
         await(session, "SELECT NOT pg_is_in_recovery()", "recovery has ended");
     }
 
+    /** Kills all processes of a server, which leaves its {@code postmaster.pid}. */
+    public static void kill(PostgresServer server) throws IOException {
+        ProcessHandle postmaster = ProcessHandle.of(
+                        Long.parseLong(Files.readAllLines(server.dataDirectory().resolve("postmaster.pid"))
+                                .get(0)))
+                .orElseThrow();
+        List<ProcessHandle> all = new ArrayList<>(List.of(postmaster));
+        all.addAll(postmaster.descendants().toList());
+        all.forEach(ProcessHandle::destroyForcibly);
+        await(server, () -> all.stream().noneMatch(ProcessHandle::isAlive), "the killed processes are gone");
+    }
+
     public static void awaitStop(PostgresServer server) {
         await(server, () -> !server.isRunning(), "the server has stopped");
     }
@@ -620,6 +638,7 @@ public final class Cluster implements AutoCloseable {
     public void close() {
         servers.forEach(PostgresServer::close);
         killDaemons();
+        killProcesses(List.of("receive"));
         ScratchDirectory.delete(directory);
     }
 

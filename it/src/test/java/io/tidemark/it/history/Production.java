@@ -195,13 +195,7 @@ final class Production implements AutoCloseable {
     /** Kills all processes of the server, which leaves its {@code postmaster.pid}. */
     void kill() throws SQLException, IOException {
         disconnect();
-        ProcessHandle postmaster = ProcessHandle.of(Long.parseLong(
-                        Files.readAllLines(data().resolve("postmaster.pid")).get(0)))
-                .orElseThrow();
-        List<ProcessHandle> all = new ArrayList<>(List.of(postmaster));
-        all.addAll(postmaster.descendants().toList());
-        all.forEach(ProcessHandle::destroyForcibly);
-        Cluster.await(server, () -> all.stream().noneMatch(ProcessHandle::isAlive), "the killed processes are gone");
+        Cluster.kill(server);
     }
 
     /** Makes an empty file in the data directory, such as {@code standby.signal}. */

@@ -165,6 +165,18 @@ final class Restores {
         goOn(target, wal);
     }
 
+    /** All disks of production are lost. */
+    void afterLostHost(Target target) throws IOException, SQLException {
+        production.kill();
+        List<Path> directories = production.directories();
+        directories.forEach(ScratchDirectory::delete);
+        assertThat(restored(List.of("--in-place"), target, directories, UnaryOperator.identity()))
+                .as("the restore has succeeded")
+                .isTrue();
+        production.linkConfiguration(production.data());
+        history.ledger().goOnFrom(verified(production.server(), target, null), Instant.now());
+    }
+
     /** Restores over production, which is stopped. That must succeed. */
     void replace(List<String> words, Target target) throws IOException, SQLException {
         assertThat(replaced(words, target, production.directories()))

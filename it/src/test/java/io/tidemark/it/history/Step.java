@@ -27,6 +27,7 @@ enum Step {
     PROMOTE(3, Accidents::mayPromote, Accidents::promote),
     FAIL_OVER(1, History::isHealthy, Standbys::failOver),
     BACKUP_OF_STANDBY(2, History::isHealthy, Standbys::backUpAndRemove),
+    STREAM(2, history -> true, Streams::stream),
     TRIAL(1, History::isHealthy, Accidents::trial),
     BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +79,33 @@ class RecoverTest {
         assertThat(healed.bytes()).isEqualTo(file);
         assertThat(twice.code()).isEqualTo(4);
         assertThat(twice.bytes()).isEmpty();
+    }
+
+    @Test
+    void segmentThatWasOnlyStreamed_isPutTogetherFromItsPieces_unlessTheyHaveAHole() {
+        byte[] wal = noise(300_000);
+        for (int[] range : new int[][] {{0, 100}, {0, 70_000}, {100, 200}, {60_000, 200_000}, {200_000, 300_000}}) {
+            putPiece(wal, range[0], range[1]);
+        }
+
+        Python.Outcome streamed = python.recover(root.directory(), NAME, "--key", root.keyFile());
+        putPiece(Arrays.copyOf(wal, 400_000), 300_008, 400_000);
+        Python.Outcome withHole = python.recover(root.directory(), NAME, "--key", root.keyFile());
+
+        assertThat(streamed.code()).as(streamed.err()).isZero();
+        assertThat(streamed.bytes()).isEqualTo(Arrays.copyOf(wal, 1 << 20));
+        assertThat(streamed.err()).contains("streamed up to 0/1493E0");
+        assertThat(withHole.code()).isEqualTo(4);
+        assertThat(withHole.err()).contains("a later piece is there");
+    }
+
+    private void putPiece(byte[] wal, int from, int to) {
+        byte[] piece = Arrays.copyOfRange(wal, from, to);
+        JsonObject facts = TestRoot.facts("stream", piece);
+        facts.addProperty("segmentSize", 1 << 20);
+        root.putContent(
+                String.format(Locale.ROOT, "7710/stream/00000001/%016x-%016x", (1 << 20) + from, (1 << 20) + to),
+                TestRoot.content(TestRoot.frames(piece), facts));
     }
 
     @Test

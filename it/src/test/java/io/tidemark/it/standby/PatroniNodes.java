@@ -132,6 +132,7 @@ final class PatroniNodes implements AutoCloseable {
                 List.of(
                         block("patroni.yml"),
                         "bootstrap: {dcs: {ttl: 20, loop_wait: 1, retry_timeout: 8, postgresql: {parameters: {track_commit_timestamp: 'on', shared_buffers: 32MB}}}}"));
+        blocks.add("bootstrap:\n  dcs:\n" + block("patroni-receive.yml").indent(4));
         if (cluster.isEncrypted()) {
             blocks.add(block("patroni-pg_tde.yml"));
         }
@@ -242,6 +243,15 @@ final class PatroniNodes implements AutoCloseable {
     String connection(String node) {
         return "host=127.0.0.1 port=" + port(node) + " user=postgres dbname=postgres sslmode=disable passfile="
                 + cluster.newFile(node + ".password", "*:*:*:*:scratch\n".getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Starts a receiver of WAL that knows both nodes. */
+    Programs.Running receive() {
+        return cluster.start(
+                "receive",
+                "--set",
+                "cluster.prod.receive.connection=" + connection("db1") + " host=127.0.0.1,127.0.0.1 port=" + port("db1")
+                        + "," + port("db2"));
     }
 
     /** Stops Patroni, which shuts its server down. */

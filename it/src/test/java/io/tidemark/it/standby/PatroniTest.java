@@ -8,6 +8,10 @@ import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.cluster.WalReceiver;
+import io.tidemark.it.s3.S3Server;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import java.io.IOException;
@@ -20,23 +24,29 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows docs/patroni.md with real Patroni. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
-@ExtendWith(TestEnvironment.Provided.class)
+/** Follows docs/patroni.md with real Patroni, etcd and MinIO. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class PatroniTest {
     private static final long SEED = 37_002;
 
     private Cluster cluster;
     private PatroniNodes nodes;
+    private ChaosProxy store;
     private final Ledger ledger = new Ledger(SEED);
 
     @Test
-    void cluster_getsReplicasFromBackups_andGoesBackToAPointInTime(TestEnvironment environment) throws Exception {
-        try (Cluster made = Cluster.of(environment);
+    void cluster_getsReplicasFromBackups_andGoesBackToAPointInTime(TestEnvironment environment, S3Servers servers)
+            throws Exception {
+        S3Server minio = servers.minio();
+        try (ChaosProxy proxy = new ChaosProxy(minio.endpoint());
+                Cluster made = new Cluster(environment, 17, List.of("far")).inBucket("far", minio, proxy.endpoint());
                 PatroniNodes started = new PatroniNodes(environment, made)) {
             cluster = made;
+            store = proxy;
             nodes = started;
             begin();
             backupStartsAtAnotherPath();
+            nodes.receive();
             nodes.start("db2");
             awaitRows("db2");
             assertThat(nodes.log("db2"))
@@ -54,7 +64,10 @@ final class PatroniTest {
             awaitRows("db1");
             assertThat(nodes.log("db1")).contains("only pages that differ are written");
             if (Effort.scaled(0, 100) > 0) {
-                loseTheLeader();
+                Duration withStore = loseTheLeader(Duration.ZERO);
+                Duration without = loseTheLeader(Duration.ofHours(1));
+                System.out.println("a failover took " + withStore.toMillis() + " ms with the store, and "
+                        + without.toMillis() + " ms without it");
             }
             goBack();
             if (Effort.scaled(0, 100) > 0) {
@@ -166,15 +179,20 @@ final class PatroniTest {
         }
     }
 
-    /** The old leader rejoins, and gets the lead back. */
-    private void loseTheLeader() throws IOException, SQLException {
+    /** The old leader rejoins, and gets the lead back. Returns how long it took until the other node had committed. */
+    private Duration loseTheLeader(Duration delayOfStore) throws IOException, SQLException {
+        store.delay(delayOfStore);
         nodes.kill("db2");
+        long killed = System.nanoTime();
         write("db1");
+        Duration failover = Duration.ofNanos(System.nanoTime() - killed);
+        store.delay(Duration.ZERO);
         nodes.start("db2");
         awaitRows("db2");
         nodes.control("", "switchover", "--candidate", "db2", "--force");
         write("db2");
         awaitRows("db1");
+        return failover;
     }
 
     private void removeCluster() {
@@ -231,7 +249,9 @@ final class PatroniTest {
 
     private void loseAllNodes() throws IOException, SQLException {
         try (Connection session = nodes.connect("db2")) {
-            Cluster.archiveEverything(session);
+            // The last commits are in no archived segment.
+            ledger.write(session, 3);
+            WalReceiver.awaitStored(session);
         }
         nodes.kill("db1");
         nodes.kill("db2");

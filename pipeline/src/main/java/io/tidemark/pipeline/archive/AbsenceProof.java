@@ -12,6 +12,8 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamPiece;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -19,6 +21,7 @@ import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectName;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -30,8 +33,16 @@ final class AbsenceProof {
     private final SystemIdentifier system;
     private final WalSegmentSize size;
     private final FetchRequest request;
+    private final StreamedSegments.@Nullable Cover streamed;
 
-    AbsenceProof(Repository repository, SystemIdentifier system, WalSegmentSize size, FetchRequest request) {
+    /** @param streamed what the streamed pieces hold of the segment; null for other files */
+    AbsenceProof(
+            Repository repository,
+            SystemIdentifier system,
+            WalSegmentSize size,
+            FetchRequest request,
+            StreamedSegments.@Nullable Cover streamed) {
+        this.streamed = streamed;
         this.repository = repository;
         this.system = system;
         this.size = size;
@@ -76,6 +87,7 @@ final class AbsenceProof {
         WalFileName file = request.file();
         if (file instanceof WalFileName.Segment asked) {
             return laterOnTimeline(asked.name())
+                    .switchIfEmpty(Mono.fromSupplier(this::streamedSign))
                     .switchIfEmpty(Mono.defer(
                             () -> descendant(asked.timeline(), asked.name().end(size))))
                     .switchIfEmpty(Mono.defer(() -> new BackupNeeds(repository, system, size, unreadable())
@@ -88,6 +100,10 @@ final class AbsenceProof {
         // writeTimeLineHistory.
         if (file instanceof WalFileName.History history && history.timeline().number() > 1) {
             return anyOnTimeline(history.timeline())
+                    .switchIfEmpty(new StreamedSegments(repository.objects(), system)
+                            .pieces(history.timeline(), Lsn.INVALID)
+                            .next()
+                            .map(piece -> "streamed WAL of the timeline is there: " + piece.objectName()))
                     .switchIfEmpty(Mono.defer(() -> descendant(history.timeline(), Lsn.INVALID)));
         }
         // No recovery ends because a backup's history file or a partial segment is missing. The listing only shows that
@@ -104,6 +120,18 @@ final class AbsenceProof {
         return WalLedger.of(repository.objects(), system)
                 .filter(list -> list.isRemoved(asked))
                 .map(list -> "it was there: it has expired, and no rule of the policy kept it");
+    }
+
+    /** The pieces may hold the beginning of the last segment, but nothing behind a hole. */
+    private @Nullable String streamedSign() {
+        if (streamed == null) {
+            return null;
+        }
+        StreamPiece later = streamed.later();
+        if (later != null) {
+            return "its streamed WAL ends at " + streamed.end() + ", and a later piece is there: " + later.objectName();
+        }
+        return streamed.isWhole() ? "it was streamed to its end" : null;
     }
 
     private BackupNeeds.Unreadable unreadable() {

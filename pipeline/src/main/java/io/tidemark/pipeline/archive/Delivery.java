@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.archive;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.WalState;
@@ -14,7 +16,6 @@ import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.stage.DurableFile.Synchronising;
 import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.stage.WrittenEnd;
-import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -86,7 +87,7 @@ final class Delivery {
                     return rewriting.write(
                             request.file(),
                             found.plaintext(),
-                            rewritten -> file.write(content(request.file(), rewritten, found.history())));
+                            rewritten -> file.write(content(request.file(), rewritten, found)));
                 })
                 .onErrorMap(Delivery::isOfTheDestination, error -> notWritten(request, error))
                 .then(Mono.fromRunnable(() -> events.report(Event.of(ArchiveEvent.FETCHED)
@@ -130,21 +131,27 @@ final class Delivery {
      * Returns the bytes for pg_wal, given: encrypted where this server encrypts the segment.
      *
      * @param plaintext of the file, given
-     * @param history of the file's timeline; read only for a partial segment
+     * @param found says where an unfinished segment ends
      */
-    private Flux<ByteBuf> content(WalFileName file, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {
+    private Flux<ByteBuf> content(WalFileName file, Supplier<Flux<ByteBuf>> plaintext, FoundFile found) {
         if (file instanceof WalFileName.Segment segment) {
+            Lsn written = requireNonNullElse(found.writtenEnd(), segment.name().end(origin.segmentSize()));
             // The keys are fetched when the first byte has come: a standby asks every few seconds for a segment that is
             // not there yet.
             return plaintext
                     .get()
-                    .switchOnFirst((first, all) ->
-                            first.hasValue() ? encrypted(segment.name(), cipher -> cipher.close(all), all) : all);
+                    .switchOnFirst((first, all) -> first.hasValue()
+                            ? encrypted(
+                                    segment.name(),
+                                    cipher -> cipher.writtenUpTo(written).close(all),
+                                    all)
+                            : all);
         }
         return file instanceof WalFileName.Partial partial
                 ? encrypted(
                         partial.name(),
-                        cipher -> history.flatMap(known -> WrittenEnd.of(partial.name(), known, plaintext.get()))
+                        cipher -> found.history()
+                                .flatMap(known -> WrittenEnd.of(partial.name(), known, plaintext.get()))
                                 .flatMapMany(end -> cipher.writtenUpTo(end).close(plaintext.get())),
                         Flux.defer(plaintext))
                 : plaintext.get();

@@ -1,9 +1,15 @@
 package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -14,6 +20,27 @@ import reactor.core.publisher.Mono;
  * @param object that holds the file
  * @param plaintext the file's bytes, given; they are proved to be right only when the flux has completed
  * @param history of the file's timeline
+ * @param writtenEnd where the streamed WAL in a segment ends; null for other files
  */
 record FoundFile(
-        String repository, ObjectName object, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {}
+        String repository,
+        ObjectName object,
+        Supplier<Flux<ByteBuf>> plaintext,
+        Mono<TimelineHistory> history,
+        @Nullable Lsn writtenEnd) {
+    /** For a file that is stored as PostgreSQL has archived it. */
+    FoundFile(String repository, ObjectName object, Supplier<Flux<ByteBuf>> plaintext, Mono<TimelineHistory> history) {
+        this(repository, object, plaintext, history, null);
+    }
+
+    /** Returns a segment that is put together from streamed pieces. */
+    static FoundFile streamed(Repository repository, SystemIdentifier system, StreamedSegments.Cover cover) {
+        return new FoundFile(
+                repository.name(),
+                cover.last().objectName(),
+                () -> new StreamedSegments(repository.objects(), system).content(cover),
+                Mono.defer(() -> StoredHistory.orNone(
+                        repository.objects(), system, cover.segment().timeline())),
+                cover.end());
+    }
+}

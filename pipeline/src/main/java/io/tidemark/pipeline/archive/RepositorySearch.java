@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.WalState;
 import io.tidemark.pipeline.event.Event;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.wal.SegmentCheck.Extent;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -28,10 +30,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Looks for one file in one repository, and has it delivered. It tries the normal name first, then the other names under which
- * the file may be stored, then the normal name again: a push or a conversion may have stored the file meanwhile. If the file is
+ * the file may be stored, then streamed pieces, then the normal name again: a push or a conversion may have stored the file meanwhile. If the file is
  * not found, {@link AbsenceProof} decides whether it is absent.
  */
 final class RepositorySearch {
@@ -44,7 +47,11 @@ final class RepositorySearch {
     private final FetchRequest request;
     private final Function<FoundFile, Mono<Void>> delivery;
     private final ServerKeys server;
+    private final Scheduler files;
     private final EventLog events;
+
+    /** What the streamed pieces hold of the segment; null until they were listed. */
+    private volatile StreamedSegments.@Nullable Cover streamed;
 
     /**
      * @param server whose keys decrypt segments that are stored as they were found
@@ -56,7 +63,9 @@ final class RepositorySearch {
             ServerKeys server,
             FetchRequest request,
             Function<FoundFile, Mono<Void>> delivery,
+            Scheduler files,
             EventLog events) {
+        this.files = files;
         this.repository = repository;
         this.origin = origin;
         this.request = request;
@@ -71,11 +80,16 @@ final class RepositorySearch {
      */
     Mono<Answer> run() {
         return deliverIfFound()
-                .switchIfEmpty(Mono.defer(
-                        () -> new AbsenceProof(repository, origin.system(), origin.segmentSize(), request).run()))
+                .switchIfEmpty(Mono.defer(() ->
+                        new AbsenceProof(repository, origin.system(), origin.segmentSize(), request, streamed).run()))
                 .flatMap(answer -> answer instanceof Answer.InDoubt
                         ? deliverInherited().defaultIfEmpty(answer)
                         : Mono.just(answer));
+    }
+
+    /** Returns the beginning of the segment, if the search has found that in streamed pieces and nothing else. */
+    Optional<StreamedSegments.Cover> unfinished() {
+        return Optional.ofNullable(streamed).filter(cover -> !cover.pieces().isEmpty() && !cover.isWhole());
     }
 
     private Mono<Answer> deliverInherited() {
@@ -103,7 +117,25 @@ final class RepositorySearch {
         }
         return deliverFrom(normal)
                 .switchIfEmpty(Mono.defer(() -> deliverOtherForm(normal)))
+                .switchIfEmpty(Mono.defer(this::deliverStreamed))
                 .switchIfEmpty(Mono.defer(() -> deliverFrom(normal)));
+    }
+
+    /** Delivers a segment that pieces cover completely. A file that a restore has provided wins, because PostgreSQL archives only that one. */
+    private Mono<Answer> deliverStreamed() {
+        if (!(request.file() instanceof WalFileName.Segment segment)) {
+            return Mono.empty();
+        }
+        return new StreamedSegments(repository.objects(), origin.system())
+                .cover(segment.name(), origin.segmentSize())
+                .doOnNext(cover -> streamed = cover)
+                .filter(StreamedSegments.Cover::isWhole)
+                .filterWhen(cover -> Mono.fromCallable(() -> !ProvidedWal.has(origin.directory(), segment))
+                        .subscribeOn(files))
+                .flatMap(cover -> delivery.apply(FoundFile.streamed(repository, origin.system(), cover))
+                        .<Answer>thenReturn(new Answer.Found(repository.name())))
+                // The pieces are deleted when the segment has been archived.
+                .onErrorComplete(ObjectMissing.class);
     }
 
     /**

@@ -39,6 +39,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@link Delivery} writes the file, while it arrives, to the place that PostgreSQL has named. A server with pg_tde gets it
  * encrypted.
  * <li>If the file is not found, {@link AbsenceProof} looks for signs that it should be there.
+ *   <li>If it is absent everywhere, {@link UnfinishedSegment} delivers what was streamed of it.
  * </ol>
  *
  * <p>PostgreSQL ends its recovery when it hears that a file is absent. So the answer is {@link Answer.Absent} only if all
@@ -175,7 +176,7 @@ public final class WalFetcher {
 
     private RepositorySearch search(
             Repository repository, FetchRequest request, Function<FoundFile, Mono<Void>> target) {
-        return new RepositorySearch(repository, origin, server, request, target, events);
+        return new RepositorySearch(repository, origin, server, request, target, files, events);
     }
 
     private Mono<Answer> askUntilSure(FetchRequest request, Admission admission, Duration pause, long until) {
@@ -263,10 +264,31 @@ public final class WalFetcher {
     }
 
     private Mono<Answer> askAll(FetchRequest request, Admission admission) {
-        return inTurn(repository -> ask(repository, request, admission))
-                .takeUntil(answer -> answer instanceof Answer.Found)
-                .collectList()
-                .map(list -> combined(request, list));
+        return Mono.defer(() -> {
+            UnfinishedSegment unfinished = new UnfinishedSegment(origin, server, settings.deadline(), files);
+            return inTurn(repository -> ask(repository, request, admission, unfinished))
+                    .takeUntil(answer -> answer instanceof Answer.Found)
+                    .collectList()
+                    .map(list -> combined(request, list))
+                    .flatMap(answer ->
+                            answer instanceof Answer.Absent && (unfinished.isOffered() || request.streamed() != null)
+                                    ? deliver(unfinished, request, admission).defaultIfEmpty(answer)
+                                    : Mono.just(answer));
+        });
+    }
+
+    /** A standby gets an unfinished segment only when it is promoted. Until then it gets the same WAL from its primary. */
+    private Mono<Answer> deliver(UnfinishedSegment unfinished, FetchRequest request, Admission admission) {
+        ConfiguredRepository first = repositories.get(0);
+        return Mono.defer(() -> {
+                    lookForPromotion();
+                    return origin.isStandby() && !promoted
+                            ? Mono.<Answer>empty()
+                            : unfinished.deliver(
+                                    request, first.name(), found -> delivery.write(found, request, admission));
+                })
+                .subscribeOn(files)
+                .onErrorResume(Exception.class, error -> Mono.just(doubt(first, error)));
     }
 
     /** Asks each repository when the one before it has answered, or has been silent for {@link #HEAD_START}. */
@@ -297,10 +319,16 @@ public final class WalFetcher {
                         .then());
     }
 
-    private Mono<Answer> ask(ConfiguredRepository repository, FetchRequest request, Admission admission) {
+    private Mono<Answer> ask(
+            ConfiguredRepository repository, FetchRequest request, Admission admission, UnfinishedSegment unfinished) {
         Mono<Answer> asking = repository
-                .use(opened -> search(opened, request, found -> delivery.write(found, request, admission))
-                        .run())
+                .use(opened -> {
+                    RepositorySearch search =
+                            search(opened, request, found -> delivery.write(found, request, admission));
+                    return search.run()
+                            .doOnNext(answer ->
+                                    search.unfinished().ifPresent(cover -> unfinished.offer(repository, cover)));
+                })
                 .timeout(settings.deadline(), files)
                 // An Error is a fault of this process and says nothing about the file.
                 .onErrorResume(Exception.class, error -> Mono.just(doubt(repository, error)));

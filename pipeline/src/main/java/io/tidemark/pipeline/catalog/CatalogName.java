@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.catalog;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.sinks.ObjectName;
@@ -211,25 +210,6 @@ public sealed interface CatalogName {
         }
     }
 
-    /** A piece of streamed WAL, {@code <start LSN>-<end LSN>}; the end is the position after the last byte. */
-    record StreamPiece(SystemIdentifier system, TimelineId timeline, Lsn start, Lsn end) implements CatalogName {
-        public StreamPiece {
-            if (!start.isBefore(end)) {
-                throw new IllegalArgumentException("no piece of a stream: " + start + " to " + end);
-            }
-        }
-
-        @Override
-        public Kind kind() {
-            return Kind.STREAM_PIECE;
-        }
-
-        @Override
-        public ObjectName objectName() {
-            return ObjectName.of(system + "/stream/" + timeline + "/" + start.hex16() + "-" + end.hex16());
-        }
-    }
-
     /** A capture: a copy of one node's {@code pg_tde/} directory. */
     record Capture(SystemIdentifier system, Node node, CaptureName capture) implements CatalogName {
         @Override
@@ -355,7 +335,7 @@ public sealed interface CatalogName {
         }
     }
 
-    /** The names of small records, which have files of their own: {@link TimelineMark}, {@link HoldChange} and {@link ProofName}. */
+    /** The names that have files of their own: {@link StreamPiece}, {@link TimelineMark}, {@link HoldChange} and {@link ProofName}. */
     non-sealed interface Decision extends CatalogName {}
 
     /** The list of expired WAL. The one with the highest number is valid. */

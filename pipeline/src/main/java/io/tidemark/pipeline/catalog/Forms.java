@@ -17,8 +17,14 @@ final class Forms {
     private static final Pattern OFFERED =
             Pattern.compile("[0-9A-F]{24}(\\.partial|\\.[0-9A-F]{8}\\.backup)?|[0-9A-F]{8}\\.history");
 
-    private static final Set<Kind> ARCHIVED =
-            Set.of(Kind.SEGMENT, Kind.PARTIAL, Kind.AS_FOUND, Kind.BACKUP_HISTORY, Kind.HISTORY, Kind.RIVAL);
+    private static final Set<Kind> ARCHIVED = Set.of(
+            Kind.SEGMENT,
+            Kind.PARTIAL,
+            Kind.AS_FOUND,
+            Kind.BACKUP_HISTORY,
+            Kind.HISTORY,
+            Kind.RIVAL,
+            Kind.STREAM_PIECE);
     private static final Set<Kind> OF_BACKUPS = Set.of(Kind.PACK, Kind.MANIFEST, Kind.CAPTURE, Kind.CAPTURE_KEYS);
 
     private Forms() {}

@@ -122,8 +122,8 @@ final class NameParser {
     private static Optional<CatalogName> piece(SystemIdentifier system, TimelineId timeline, String range) {
         Matcher piece = PIECE.matcher(range);
         return piece.matches()
-                ? Optional.of(new CatalogName.StreamPiece(
-                        system, timeline, Lsn.fromHex16(piece.group(1)), Lsn.fromHex16(piece.group(2))))
+                ? Optional.of(
+                        new StreamPiece(system, timeline, Lsn.fromHex16(piece.group(1)), Lsn.fromHex16(piece.group(2))))
                 : Optional.empty();
     }
 

@@ -72,7 +72,7 @@ public final class ObjectNames {
 
     /** @param end the position after the last byte */
     public static ObjectName streamPiece(SystemIdentifier system, TimelineId timeline, Lsn start, Lsn end) {
-        return new CatalogName.StreamPiece(system, timeline, start, end).objectName();
+        return new StreamPiece(system, timeline, start, end).objectName();
     }
 
     public static ObjectName capture(SystemIdentifier system, Node node, CaptureName capture) {
@@ -130,6 +130,10 @@ public final class ObjectNames {
     /** Returns the prefix of all segments of one timeline. The timeline's history file does not have this prefix. */
     public static String walPrefix(SystemIdentifier system, TimelineId timeline) {
         return system + "/wal/" + timeline + "/";
+    }
+
+    public static String streamPrefix(SystemIdentifier system) {
+        return system + "/stream/";
     }
 
     /** Returns the prefix of the directory that contains a segment and its neighbours. */

@@ -3,16 +3,20 @@ package io.tidemark.pipeline.catalog;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -69,5 +73,41 @@ public record StoredHistory(
     /** Returns the timeline from which this one branched off; empty for the first timeline. */
     public Optional<TimelineHistory.Ancestor> parent() {
         return history.ancestors().stream().reduce((older, newer) -> newer);
+    }
+
+    /**
+     * Emits the timelines that have a history file or segments, ascending. Each costs one request.
+     *
+     * @param after null for all timelines
+     */
+    public static Flux<TimelineId> timelinesAfter(
+            SealedObjects objects, SystemIdentifier system, @Nullable TimelineId after) {
+        return next(objects, system, after).expand(timeline -> next(objects, system, timeline));
+    }
+
+    private static Mono<TimelineId> next(SealedObjects objects, SystemIdentifier system, @Nullable TimelineId after) {
+        String wal = ObjectNames.walPrefix(system);
+        // '0' sorts after the '.' of a timeline's history file and the '/' of its directory.
+        return objects.names(wal, after == null ? "" : wal + after + "0")
+                .mapNotNull(name ->
+                        ObjectNames.parse(name).map(CatalogName::original).orElse(null))
+                .mapNotNull(name -> name instanceof CatalogName.History history
+                        ? history.timeline()
+                        : Optional.ofNullable(name.walSegment())
+                                .map(WalSegmentName::timeline)
+                                .orElse(null))
+                .next();
+    }
+
+    /** Returns the body with which a history file from a server is stored. Fails as {@link #parse} does. */
+    public static SealedBody body(
+            TimelineId timeline, ByteBuffer content, Node node, Clock clock, String tool, Compress compress) {
+        parse(timeline, content);
+        return SealedBody.ofBytes(
+                content,
+                digest -> Facts.of(Facts.HISTORY, digest, clock.instant(), tool)
+                        .with("node", node.toString())
+                        .with("timeline", timeline.number()),
+                compress);
     }
 }

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.failure.ForeignObject;
+import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.util.List;
@@ -30,10 +31,22 @@ public final class StoredSegments {
     /** Null if every segment has its first content. */
     private final @Nullable Function<WalSegmentName, ObjectName> names;
 
-    /** One object that holds a segment. */
+    /** Null unless streamed WAL counts too. */
+    private final @Nullable WalSegmentSize streamedSize;
+
+    /** One object that holds a segment. For streamed WAL it is the last piece. */
     public record Form(CatalogName name, Facts facts) {
         public boolean isEncrypted() {
             return name.original() instanceof CatalogName.AsFound;
+        }
+
+        /** Whether the segment comes from streamed pieces. It may end anywhere then, and the facts say nothing about its records. */
+        public boolean isStreamed() {
+            return name.original() instanceof StreamPiece;
+        }
+
+        public SegmentCheck.Extent extent() {
+            return isStreamed() ? SegmentCheck.Extent.PARTIAL : SegmentCheck.Extent.WHOLE;
         }
     }
 
@@ -44,9 +57,23 @@ public final class StoredSegments {
     /** @param names returns the object of a segment, which is not always the normal one if WAL was written twice */
     public StoredSegments(
             SealedObjects objects, SystemIdentifier system, @Nullable Function<WalSegmentName, ObjectName> names) {
+        this(objects, system, names, null);
+    }
+
+    private StoredSegments(
+            SealedObjects objects,
+            SystemIdentifier system,
+            @Nullable Function<WalSegmentName, ObjectName> names,
+            @Nullable WalSegmentSize streamedSize) {
         this.objects = objects;
         this.system = system;
         this.names = names;
+        this.streamedSize = streamedSize;
+    }
+
+    /** Returns a reader that puts a segment together from streamed pieces if it is not archived. Zeros follow where the pieces end. */
+    public StoredSegments withStreamed(WalSegmentSize size) {
+        return new StoredSegments(objects, system, names, size);
     }
 
     public SystemIdentifier system() {
@@ -65,14 +92,50 @@ public final class StoredSegments {
 
     /** Emits an object that holds the segment. Needs no key of pg_tde. */
     public Mono<Form> find(WalSegmentName segment) {
+        return archivedForm(segment)
+                .onErrorResume(
+                        ObjectMissing.class,
+                        why -> streamed(segment, why)
+                                .flatMap(cover -> form(cover.last().objectName()))
+                                // The pieces are deleted when the segment has been archived.
+                                .onErrorResume(
+                                        again -> streamedSize != null && again instanceof ObjectMissing,
+                                        again -> archivedForm(segment)));
+    }
+
+    private Mono<Form> archivedForm(WalSegmentName segment) {
         return Mono.defer(() -> form(objectOf(segment)))
                 .onErrorResume(
                         StoredSegments::mayBeElsewhere,
                         why -> otherForms(segment, why).map(forms -> forms.get(0)));
     }
 
+    private Mono<StreamedSegments.Cover> streamed(WalSegmentName segment, ObjectMissing why) {
+        return streamedSize == null
+                ? Mono.error(why)
+                : new StreamedSegments(objects, system)
+                        .cover(segment, streamedSize)
+                        .filter(cover -> !cover.pieces().isEmpty())
+                        .switchIfEmpty(Mono.error(why));
+    }
+
     /** Emits the segment as PostgreSQL reads it; the buffers are given. Fails as {@link EncryptedSegments#decrypted} does. */
     public Flux<ByteBuf> content(WalSegmentName segment, WalSegmentSize size) {
+        return archivedContent(segment, size)
+                .onErrorResume(
+                        ObjectMissing.class,
+                        why -> Flux.defer(() -> {
+                            Resumption given = new Resumption(objectOf(segment));
+                            return streamed(segment, why)
+                                    .flatMapMany(new StreamedSegments(objects, system)::content)
+                                    .doOnNext(given::count)
+                                    .onErrorResume(
+                                            again -> streamedSize != null && again instanceof ObjectMissing,
+                                            again -> given.rest(archivedContent(segment, size)));
+                        }));
+    }
+
+    private Flux<ByteBuf> archivedContent(WalSegmentName segment, WalSegmentSize size) {
         return Flux.defer(() -> objects.file(objectOf(segment), size.bytes(), facts -> {}))
                 .onErrorResume(
                         StoredSegments::mayBeElsewhere,

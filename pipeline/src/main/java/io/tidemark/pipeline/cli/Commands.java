@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli;
 import io.tidemark.pipeline.cli.archive.ArchiveGetCommand;
 import io.tidemark.pipeline.cli.archive.ArchivePushCommand;
 import io.tidemark.pipeline.cli.archive.HandParser;
+import io.tidemark.pipeline.cli.archive.ReceiveCommand;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
 import io.tidemark.pipeline.cli.check.ConfigCommand;
@@ -28,13 +29,11 @@ import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
 import io.tidemark.pipeline.cli.tde.TdeCommand;
 import io.tidemark.pipeline.cli.wal.WalCommand;
-import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
@@ -44,8 +43,6 @@ import picocli.CommandLine.ParseResult;
  */
 public final class Commands {
     /** Commands that are planned, but not in this version. */
-    private static final Set<String> PLANNED = Set.of("receive");
-
     private Commands() {}
 
     /** Returns all commands, in the groups and in the order in which the help shows them. */
@@ -55,7 +52,7 @@ public final class Commands {
         groups.put("Set up", List.of(new InitCommand(), new ConfigCommand(), new CompletionCommand()));
         groups.put(
                 "Archiving, run by PostgreSQL",
-                List.of(new ArchivePushCommand(), new ArchiveGetCommand(), new DaemonCommand()));
+                List.of(new ArchivePushCommand(), new ArchiveGetCommand(), new ReceiveCommand(), new DaemonCommand()));
         groups.put(
                 "Back up and restore",
                 List.of(
@@ -108,9 +105,7 @@ public final class Commands {
     public static Invocation parse(String[] args) {
         String command = CommandWords.command(args);
         CommandLine line = commandLine(command);
-        if (PLANNED.contains(command)) {
-            throw notInThisVersion(command);
-        }
+
         try {
             ParseResult result = line.parseArgs(command.equals("help") ? asOption(args) : args);
             ParseResult asked = result;
@@ -126,7 +121,7 @@ public final class Commands {
             return new Invocation(
                     isForAFile && Contract.of(args).isPostgres() ? withoutSuccess(verb) : verb, root.options());
         } catch (CommandLine.ParameterException e) {
-            throw PicocliErrors.translate(e, PLANNED);
+            throw PicocliErrors.translate(e);
         }
     }
 
@@ -176,9 +171,5 @@ public final class Commands {
                 leaf.getCommandSpec().qualifiedName() + " needs a command: "
                         + String.join(", ", leaf.getSubcommands().keySet()),
                 leaf.getCommandSpec().qualifiedName() + " --help");
-    }
-
-    static NotInThisVersion notInThisVersion(String what) {
-        return new NotInThisVersion("\"" + what + "\" is planned, but not in this version");
     }
 }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -20,12 +19,12 @@ import picocli.CommandLine.Model.OptionSpec;
 final class PicocliErrors {
     private PicocliErrors() {}
 
-    static TidemarkException translate(CommandLine.ParameterException error, Set<String> planned) {
+    static TidemarkException translate(CommandLine.ParameterException error) {
         CommandSpec spec = error.getCommandLine().getCommandSpec();
         if (error instanceof CommandLine.UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
             String argument = unmatched.getUnmatched().get(0);
-            return argument.startsWith("-") ? unknownOption(spec, argument) : unknownWord(spec, argument, planned);
+            return argument.startsWith("-") ? unknownOption(spec, argument) : unknownWord(spec, argument);
         }
         if (error instanceof CommandLine.MissingParameterException missing) {
             List<String> labels = new ArrayList<>();
@@ -48,17 +47,14 @@ final class PicocliErrors {
                         + nearest.map(n -> "; nearest: " + n).orElse(""));
     }
 
-    private static TidemarkException unknownWord(CommandSpec spec, String word, Set<String> planned) {
+    private static TidemarkException unknownWord(CommandSpec spec, String word) {
         if (spec.subcommands().isEmpty()) {
             return usage(
                     spec,
                     spec.qualifiedName() + " takes "
                             + spec.positionalParameters().size() + " arguments, not more");
         }
-        String path = (spec.qualifiedName() + " " + word).substring("tidemark ".length());
-        if (planned.contains(path)) {
-            return Commands.notInThisVersion(path);
-        }
+
         Optional<String> nearest = NearestWord.of(word, spec.subcommands().keySet());
         return usage(
                 spec,

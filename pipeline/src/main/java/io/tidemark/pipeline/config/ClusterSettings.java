@@ -25,7 +25,8 @@ public record ClusterSettings(
         ZoneId zone,
         ScheduleRules schedule,
         RetentionRules retention,
-        RehearsalRules rehearsal) {
+        RehearsalRules rehearsal,
+        ReceiveRules receive) {
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -44,7 +45,8 @@ public record ClusterSettings(
                 ZoneOffset.UTC,
                 ScheduleRules.NONE,
                 RetentionRules.NONE,
-                RehearsalRules.STANDARD);
+                RehearsalRules.STANDARD,
+                ReceiveRules.STANDARD);
     }
 
     /** Uses the defaults for pg_tde, schedule and retention. */

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.control;
 
-import io.netty.util.concurrent.FastThreadLocalThread;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,11 +7,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -20,13 +17,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.reactivestreams.Subscription;
-import reactor.core.CoreSubscriber;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Lets sequential code wait for reactive code. No other class does that. Import the methods statically:
@@ -56,7 +50,7 @@ public final class Await {
     private static final int PREFETCH = 32;
 
     /** The earliest deadline that {@link #within} has set for this thread, as a value of {@link System#nanoTime}. */
-    private static final ThreadLocal<@Nullable Long> DEADLINE = new ThreadLocal<>();
+    static final ThreadLocal<@Nullable Long> DEADLINE = new ThreadLocal<>();
 
     /** The threads of {@link #sequential} that were cancelled, and that may still clean up. */
     private static final Set<Thread> CANCELLED = ConcurrentHashMap.newKeySet();
@@ -78,7 +72,7 @@ public final class Await {
 
     /** Returns the value; empty if there is none. */
     public static <T> Optional<T> awaitOptional(Mono<T> value) {
-        try (Signals<T> signals = new Signals<>(value, Long.MAX_VALUE)) {
+        try (AwaitedSignals<T> signals = new AwaitedSignals<>(value, Long.MAX_VALUE)) {
             return Optional.ofNullable(signals.only());
         }
     }
@@ -98,10 +92,26 @@ public final class Await {
      * dropped if the consumer throws. So do not use this method for buffers or other items that must be released.
      */
     public static <T> void awaitEach(Flux<T> items, Consumer<? super T> consumer) {
-        try (Signals<T> signals = new Signals<>(items, PREFETCH)) {
+        try (AwaitedSignals<T> signals = new AwaitedSignals<>(items, PREFETCH)) {
             for (T item = signals.next(); item != null; item = signals.next()) {
                 consumer.accept(item);
-                signals.requestOne();
+                signals.request(1);
+            }
+        }
+    }
+
+    /**
+     * Passes all items that have arrived to the consumer, on this thread, again and again. So a slow consumer gets larger lists. The same
+     * holds for the items as with {@link #awaitEach}.
+     *
+     * @param most how many items are asked for ahead
+     * @param quiet asked before each wait: if nothing comes for so long, the consumer gets an empty list
+     */
+    public static <T> void awaitBatches(Flux<T> items, int most, Supplier<Duration> quiet, Consumer<List<T>> consumer) {
+        try (AwaitedSignals<T> signals = new AwaitedSignals<>(items, most)) {
+            for (List<T> batch = signals.arrived(quiet.get()); batch != null; batch = signals.arrived(quiet.get())) {
+                signals.request(batch.size());
+                consumer.accept(batch);
             }
         }
     }
@@ -111,12 +121,12 @@ public final class Await {
      * only after the test, because making it may be expensive.
      */
     public static <T> Optional<T> awaitFirst(Flux<T> items, Predicate<? super T> test) {
-        try (Signals<T> signals = new Signals<>(items, 1)) {
+        try (AwaitedSignals<T> signals = new AwaitedSignals<>(items, 1)) {
             for (T item = signals.next(); item != null; item = signals.next()) {
                 if (test.test(item)) {
                     return Optional.of(item);
                 }
-                signals.requestOne();
+                signals.request(1);
             }
             return Optional.empty();
         }
@@ -131,8 +141,8 @@ public final class Await {
     public static void awaitCleanUp(Duration limit, Publisher<?> work) {
         boolean interrupted = Thread.interrupted();
         long end = System.nanoTime() + limit.toNanos();
-        try (Signals<Void> signals = new Signals<>(Flux.from(work).then())) {
-            while (!signals.ended) {
+        try (AwaitedSignals<Void> signals = new AwaitedSignals<>(Flux.from(work).then())) {
+            while (!signals.hasEnded()) {
                 long left = end - System.nanoTime();
                 if (left <= 0) {
                     throw new DeadlinePassed("cleaning up did not end within " + limit.toSeconds() + " s");
@@ -227,163 +237,18 @@ public final class Await {
     }
 
     /** Ends an operation. It is an {@code Error}, so that code which catches failures and continues does not catch it. */
-    private static final class Cancellation extends Error {
+    static final class Cancellation extends Error {
         Cancellation() {
             super("the operation was cancelled");
         }
     }
 
-    private static final class SignalledIoFailure extends UncheckedIOException {
+    static final class SignalledIoFailure extends UncheckedIOException {
         private final IOException signalled;
 
         SignalledIoFailure(IOException signalled) {
             super(signalled.getMessage(), signalled);
             this.signalled = signalled;
-        }
-    }
-
-    /** One subscription, read by the thread that has made it. It takes no lock, since event loops send the signals. */
-    private static final class Signals<T> implements CoreSubscriber<T>, AutoCloseable {
-        private final Thread reader = Thread.currentThread();
-        private final Queue<T> items = new ConcurrentLinkedQueue<>();
-        private final long demand;
-        private volatile @Nullable Subscription subscription;
-        private volatile @Nullable Throwable failure;
-        private volatile boolean ended;
-        private volatile boolean closed;
-
-        /** Subscribes, unless the operation was cancelled. */
-        Signals(Publisher<T> source, long demand) {
-            this.demand = demand;
-            requireOwnThread();
-            var unused = nanosLeft();
-            source.subscribe(this);
-        }
-
-        /** Subscribes even if the operation was cancelled. */
-        Signals(Publisher<T> source) {
-            this.demand = Long.MAX_VALUE;
-            requireOwnThread();
-            source.subscribe(this);
-        }
-
-        private void requireOwnThread() {
-            if (Schedulers.isNonBlockingThread(reader)
-                    || reader instanceof FastThreadLocalThread
-                    || reader instanceof PoolThread) {
-                throw new IllegalStateException(
-                        "thread " + reader.getName() + " is shared and must not wait: use Await.sequential");
-            }
-        }
-
-        /** Returns the time until the deadline. Throws if the operation was cancelled. */
-        private long nanosLeft() {
-            Long end = DEADLINE.get();
-            long left = end == null ? Long.MAX_VALUE : end - System.nanoTime();
-            if (left <= 0 || reader.isInterrupted()) {
-                throw new Cancellation();
-            }
-            return left;
-        }
-
-        /**
-         * Returns the value of a {@code Mono}. A value that has arrived is returned even after an interrupt, so that the caller can close
-         * it.
-         */
-        @Nullable
-        T only() {
-            while (!ended) {
-                if (reader.isInterrupted() && !items.isEmpty()) {
-                    return items.poll();
-                }
-                LockSupport.parkNanos(nanosLeft());
-            }
-            throwFailure();
-            return items.poll();
-        }
-
-        /** Returns the next item; null after the last one. A failure comes after the items that were sent before it. */
-        @Nullable
-        T next() {
-            while (true) {
-                long left = nanosLeft();
-                boolean last = ended;
-                T item = items.poll();
-                if (item != null) {
-                    return item;
-                }
-                if (last) {
-                    throwFailure();
-                    return null;
-                }
-                LockSupport.parkNanos(left);
-            }
-        }
-
-        void requestOne() {
-            Subscription known = subscription;
-            if (known != null) {
-                known.request(1);
-            }
-        }
-
-        void throwFailure() {
-            Throwable known = failure;
-            if (known instanceof Error error) {
-                throw error;
-            }
-            if (known != null) {
-                throw known instanceof IOException io ? new SignalledIoFailure(io) : Exceptions.propagate(known);
-            }
-        }
-
-        @Override
-        public void onSubscribe(Subscription given) {
-            subscription = given;
-            if (closed) {
-                given.cancel();
-            } else {
-                given.request(demand);
-            }
-        }
-
-        @Override
-        public void onNext(T item) {
-            items.add(item);
-            LockSupport.unpark(reader);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            failure = error;
-            onComplete();
-        }
-
-        @Override
-        public void onComplete() {
-            ended = true;
-            LockSupport.unpark(reader);
-        }
-
-        /**
-         * Cancels the subscription if it has not ended. The interrupt is cleared meanwhile, because it would close the file channels of a
-         * clean-up.
-         */
-        @Override
-        public void close() {
-            closed = true;
-            Subscription known = subscription;
-            if (known == null || ended) {
-                return;
-            }
-            boolean interrupted = Thread.interrupted();
-            try {
-                known.cancel();
-            } finally {
-                if (interrupted) {
-                    reader.interrupt();
-                }
-            }
         }
     }
 }

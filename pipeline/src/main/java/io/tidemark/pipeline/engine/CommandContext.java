@@ -315,7 +315,12 @@ public final class CommandContext {
 
     /** Returns how to connect to the cluster's server. Blocks if a service file has to be read. */
     public ConnectionSettings connection(ClusterSettings cluster) {
-        return ConnectionSettings.parse(cluster.connection() == null ? "" : cluster.connection(), engine.environment());
+        return connection(cluster.connection());
+    }
+
+    /** Does the same for a connection string; null for libpq's defaults. */
+    public ConnectionSettings connection(@Nullable String text) {
+        return ConnectionSettings.parse(text == null ? "" : text, engine.environment());
     }
 
     /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */

@@ -85,6 +85,12 @@ public final class ConnectionSettings {
         return new ConnectionSettings(conninfo, attributes, database);
     }
 
+    /** Returns the settings with which a receiver of WAL asks one of the hosts. It finds out by itself whether that one is the primary. */
+    public ConnectionSettings forReceiver(HostAddress host, String applicationName) {
+        return new ConnectionSettings(
+                conninfo.forReceiver(host, applicationName), TargetSessionAttributes.ANY, database);
+    }
+
     /** Returns the hosts in the order in which they are written. */
     public List<HostAddress> hosts() {
         return hosts;

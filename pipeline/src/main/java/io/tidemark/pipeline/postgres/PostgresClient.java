@@ -173,11 +173,14 @@ public final class PostgresClient {
             parameters.put("client_encoding", "UTF8");
             parameters.put("application_name", settings.applicationName());
             TIMEOUTS.forEach(timeout -> parameters.put(timeout, "0"));
+            if (mode == SessionMode.STREAMING) {
+                parameters.put("wal_sender_timeout", "60s");
+            }
             if (settings.options() != null) {
                 parameters.put("options", settings.options());
             }
             String database = switch (mode) {
-                case REPLICATION -> {
+                case REPLICATION, STREAMING -> {
                     parameters.put("replication", "true");
                     yield REPLICATION;
                 }

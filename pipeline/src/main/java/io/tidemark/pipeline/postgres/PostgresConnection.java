@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.message.BackendMessage;
 import io.tidemark.pipeline.postgres.message.FrontendMessage;
+import io.tidemark.pipeline.postgres.wire.Security;
 import io.tidemark.pipeline.postgres.wire.Wire;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,11 +101,43 @@ public final class PostgresConnection {
 
     /** Returns a physical replication slot; empty if there is none of this name. */
     public Mono<Optional<ReplicationSlot>> readReplicationSlot(String name) {
-        if (!name.matches("[a-z0-9_]{1,63}")) {
-            return Mono.error(new IllegalArgumentException("no replication slot's name: " + name));
+        return slotCommand("READ_REPLICATION_SLOT", name, "")
+                .map(reading("READ_REPLICATION_SLOT", result -> slot(name, result.single())));
+    }
+
+    /** Creates a physical slot that keeps the WAL from the last checkpoint on. */
+    public Mono<Void> createReplicationSlot(String name) {
+        return slotCommand("CREATE_REPLICATION_SLOT", name, " PHYSICAL (RESERVE_WAL)")
+                .then();
+    }
+
+    public Mono<Void> dropReplicationSlot(String name) {
+        return slotCommand("DROP_REPLICATION_SLOT", name, "").then();
+    }
+
+    private Mono<QueryResult> slotCommand(String verb, String name, String rest) {
+        return Mono.defer(() -> result(verb + " " + name, verb + " " + quotedSlot(name) + rest));
+    }
+
+    /** Without quotes, a name could not begin with a digit, or be a keyword. */
+    private static String quotedSlot(String name) {
+        if (!name.matches(ReplicationSlot.NAME)) {
+            throw new IllegalArgumentException("no replication slot's name: " + name);
         }
-        String command = "READ_REPLICATION_SLOT " + name;
-        return result(command, command).map(reading(command, result -> slot(name, result.single())));
+        return '"' + name + '"';
+    }
+
+    /** Returns the stream of a timeline's WAL from a position on. */
+    public WalStream stream(String slot, TimelineId timeline, Lsn start) {
+        return new WalStream(
+                wire,
+                "START_REPLICATION SLOT " + quotedSlot(slot) + " PHYSICAL " + start + " TIMELINE " + timeline.number(),
+                start);
+    }
+
+    /** Whether others on the network can read what the server sends. */
+    public boolean isReadableOnTheWay() {
+        return wire.security().protection() == Security.Protection.PLAIN;
     }
 
     private static Optional<ReplicationSlot> slot(String name, QueryResult.Row row) {

@@ -14,4 +14,7 @@ public record ReplicationSlot(
         String name,
         String type,
         @Nullable Lsn restart,
-        @Nullable TimelineId restartTimeline) {}
+        @Nullable TimelineId restartTimeline) {
+    /** The pattern of the names that PostgreSQL allows. */
+    public static final String NAME = "[a-z0-9_]{1,63}";
+}

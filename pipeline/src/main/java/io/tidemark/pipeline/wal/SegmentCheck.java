@@ -112,6 +112,13 @@ public final class SegmentCheck {
         return new SegmentCheck(name, extent, history, systemIdentifier, serverMajor, reading);
     }
 
+    /** Whether some bytes, lent, may be the beginning of a segment. Only the address and the system identifier count, which all versions have. */
+    public static boolean mayBegin(ByteBuffer bytes, WalSegmentName name, WalSegmentSize size, long systemIdentifier) {
+        return bytes.remaining() < WalPageHeader.LONG_BYTES
+                || WalPageHeader.read(bytes.slice()).address().equals(name.start(size))
+                        && WalPageHeader.systemIdentifier(bytes.slice()) == systemIdentifier;
+    }
+
     /** Takes the next bytes, lent; consumed. */
     public void feed(ByteBuffer bytes) {
         while (bytes.hasRemaining()) {

@@ -170,7 +170,7 @@ class ObjectNamesTest {
             r -> new CatalogName.Again(new CatalogName.Partial(system(r), segment(r), digest(r)), digest(r)),
             r -> new CatalogName.Again(rival(r), digest(r)),
             ObjectNamesTest::rival,
-            r -> new CatalogName.StreamPiece(
+            r -> new StreamPiece(
                     system(r), timeline(r), new Lsn(r.nextLong() >>> 1), new Lsn(r.nextLong() | Long.MIN_VALUE)),
             r -> new CatalogName.Capture(system(r), node(r), new CaptureName(stamp(r))),
             r -> new CatalogName.CaptureKeys(system(r), node(r), new CaptureName(stamp(r))),

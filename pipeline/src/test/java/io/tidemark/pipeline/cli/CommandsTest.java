@@ -7,7 +7,6 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
@@ -40,20 +39,6 @@ final class CommandsTest {
         assertThat(failure("config"))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("show, reference, template, import");
-    }
-
-    @Test
-    void plannedCommandsAndOptions_areNotInThisVersion() {
-        for (String line : new String[] {"receive --synchronous"}) {
-            assertThat(failure(line.split(" "))).as(line).isInstanceOf(NotInThisVersion.class);
-        }
-    }
-
-    @Test
-    void plannedCommands_areNotInTheHelp() {
-        String help = new HelpText(Commands.commandLine()).text(Ansi.OFF);
-
-        assertThat(help).doesNotContain("receive");
     }
 
     @Test

@@ -108,7 +108,7 @@ final class PostgresClientTest {
                     complete("TIMELINE_HISTORY"),
                     ready());
             for (String restart : new String[] {"0/3000000", null}) {
-                assertThat(session.expectQuery()).isEqualTo("READ_REPLICATION_SLOT box_1");
+                assertThat(session.expectQuery()).isEqualTo("READ_REPLICATION_SLOT \"box_1\"");
                 session.send(
                         columns("slot_type", "restart_lsn", "restart_tli"),
                         row(restart == null ? null : "physical", restart, restart == null ? null : "2"),

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive.request;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -13,9 +14,18 @@ import org.jspecify.annotations.Nullable;
  * @param through the last segment in the plan of the restore. If a file up to this one is missing, that is an error. Null if no
  *     restore has made a plan.
  * @param branch says which content this server needs if a repository has several for one file
+ * @param streamed where the streamed WAL of the plan ends, in the segment behind {@code through}. If less is there, that is an error
  */
 public record FetchRequest(
-        WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
+        WalFileName file,
+        Path destination,
+        @Nullable WalSegmentName through,
+        ChosenBranch branch,
+        @Nullable Lsn streamed) {
+    /** Makes a request for which no plan has seen streamed WAL. */
+    public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
+        this(file, destination, through, branch, null);
+    }
 
     /** Makes a request for a server that has not chosen a branch. It gets the content that was archived first. */
     public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through) {

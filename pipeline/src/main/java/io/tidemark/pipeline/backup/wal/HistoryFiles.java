@@ -3,7 +3,6 @@ package io.tidemark.pipeline.backup.wal;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.backup.TargetSet;
-import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
@@ -44,13 +43,7 @@ public final class HistoryFiles {
      */
     public Mono<Void> put(TargetSet targets, TimelineId timeline, ByteBuffer content, String where) {
         return Mono.defer(() -> {
-            StoredHistory.parse(timeline, content);
-            SealedBody body = SealedBody.ofBytes(
-                    content,
-                    digest -> Facts.of(Facts.HISTORY, digest, clock.instant(), settings.tool())
-                            .with("node", node.toString())
-                            .with("timeline", timeline.number()),
-                    compress);
+            SealedBody body = StoredHistory.body(timeline, content, node, clock, settings.tool(), compress);
             return targets.put(ObjectNames.history(system, timeline), body, receipt -> requireSame(receipt, where));
         });
     }

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.catalog.ProofName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.TimelineMark;
@@ -30,6 +31,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoredObject;
@@ -131,6 +133,7 @@ public final class Inventory {
                         .ifPresent(system -> systems.computeIfAbsent(system, any -> empty(objects, system))
                                 .add(name, object.sizeBytes(), others)))));
         for (Inventory inventory : systems.values()) {
+            inventory.wal.get().countStreamed(new StreamedSegments(objects, inventory.system), inventory::segmentSize);
             inventory.expiredWal();
             inventory.marks();
             inventory.manifests();
@@ -184,7 +187,8 @@ public final class Inventory {
                         1))
                 .filter(WalSegmentSize::isPossible)
                 .map(bytes -> new WalSegmentSize(bytes.intValue()))
-                .next());
+                .next()
+                .switchIfEmpty(new StreamedSegments(objects, system).segmentSize()));
     }
 
     /** Returns the segments that are stored in any form. A caller that wants to change them makes a copy. */
@@ -199,8 +203,16 @@ public final class Inventory {
 
     private StoredWal listWal() {
         StoredWal listed = new StoredWal();
+        // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
+        listed.listStreamed(new StreamedSegments(objects, system));
         list(ObjectNames.walPrefix(system), listed::timelineCount, listed::add);
+        listed.countStreamed(new StreamedSegments(objects, system), this::segmentSize);
         return listed;
+    }
+
+    /** Returns what the streamed pieces hold. {@link #segments} has only the segments that they cover completely. */
+    public StreamedWal streamed() {
+        return wal.get().streamed;
     }
 
     private void list(String prefix, IntSupplier entries, ObjLongConsumer<CatalogName> add) {

@@ -1,14 +1,19 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.StreamPiece;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,19 +21,21 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the names below {@code wal/} say about one system: its segments in all forms, and its history files. Names must come in their order. */
+/** What the names below {@code wal/} and {@code stream/} say about one system: its segments in all forms, and its history files. Names must come in their order. */
 final class StoredWal {
     private static final int MOST_GAPS = 20;
 
     /** Segments that can be read without a key of pg_tde. */
     final SegmentRuns normal = new SegmentRuns();
 
-    /** The same, and those that are still encrypted by pg_tde. The name of such a segment does not tell whether it is partial. */
+    /** The same, and those that are still encrypted by pg_tde, or that streamed pieces cover completely. The name of such a segment does not tell whether it is partial. */
     final SegmentRuns all = new SegmentRuns();
 
     final SortedSet<TimelineId> histories = new TreeSet<>();
+    StreamedWal streamed = new StreamedWal();
     private final SortedMap<TimelineId, Counts> counts = new TreeMap<>();
     private @Nullable WalSegmentName lastPartial;
 
@@ -41,6 +48,11 @@ final class StoredWal {
 
     /** Ignores names that are not WAL. */
     void add(CatalogName name, long sizeBytes) {
+        StreamPiece piece = StreamedSegments.pieceOf(name);
+        if (piece != null) {
+            streamed.add(piece);
+            return;
+        }
         CatalogName file = name.original();
         WalSegmentName segment = name.walSegment();
         TimelineId timeline = file instanceof CatalogName.History history
@@ -64,6 +76,30 @@ final class StoredWal {
         } else if (name instanceof CatalogName.Partial) {
             count.partials++;
             lastPartial = segment;
+        }
+    }
+
+    /** Lists the pieces, and adds them to those that are known. */
+    void listStreamed(StreamedSegments pieces) {
+        streamed = streamed.and(await(pieces.pieces().collect(StreamedWal::new, StreamedWal::add)));
+    }
+
+    /** Adds the segments that were streamed completely, and are not archived. */
+    void countStreamed(StreamedSegments pieces, Supplier<@Nullable WalSegmentSize> segmentSize) {
+        WalSegmentSize size = streamed.isEmpty() ? null : segmentSize.get();
+        if (size == null) {
+            return;
+        }
+        if (streamed.hasHoles()) {
+            // A listing of a directory that grows may have a piece and lack the one before it, so a second one fills
+            // the holes.
+            listStreamed(pieces);
+        }
+        for (StreamedWal.Part part : streamed.parts(size, all::contains, List.of())) {
+            if (part.end().equals(part.segment().end(size))) {
+                all.add(part.segment(), 0);
+                counts.putIfAbsent(part.segment().timeline(), new Counts());
+            }
         }
     }
 

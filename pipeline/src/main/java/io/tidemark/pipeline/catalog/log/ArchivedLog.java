@@ -71,7 +71,7 @@ public final class ArchivedLog {
     }
 
     public ArchivedLog(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(objects, new StoredSegments(objects, system), size);
+        this(objects, new StoredSegments(objects, system).withStreamed(size), size);
     }
 
     public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size) {
@@ -135,6 +135,11 @@ public final class ArchivedLog {
      * If a timeline branches off within a segment, its span includes that segment.
      */
     public Mono<List<LogSpan>> spans() {
+        return new TimelineSpans(objects, index, system, size).withStreamed();
+    }
+
+    /** Does the same without streamed WAL. */
+    Mono<List<LogSpan>> archivedSpans() {
         return new TimelineSpans(objects, index, system, size).spans().collectList();
     }
 
@@ -285,6 +290,7 @@ public final class ArchivedLog {
     /** Returns the stored description of a segment; empty if it was never inspected. */
     Mono<SegmentLog> stored(WalSegmentName segment) {
         return segments.find(segment)
+                .filter(form -> !form.isStreamed())
                 .map(StoredSegments.Form::facts)
                 .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts))
                         .switchIfEmpty(Mono.defer(() -> index.segment(segment)))
@@ -295,12 +301,14 @@ public final class ArchivedLog {
         Facts facts = form.facts();
         // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
         // segments.
-        boolean indexed = isNormal(segment) && !form.isEncrypted();
+        boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isStreamed();
         Instant archived = archived(segment, facts);
         return Mono.justOrEmpty(LogFactsField.of(facts))
                 .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
-                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ ? inspected(segment) : passedOver())
+                .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isStreamed()
+                                ? inspected(segment)
+                                : passedOver())
                         .map(found -> new SegmentLog(segment, archived, found))
                         .delayUntil(found -> indexed ? index.keep(found) : Mono.empty()));
     }

@@ -53,7 +53,7 @@ public final class IndexKeeper {
      * @return how many were added; fails with the store's errors
      */
     public int update(int most) {
-        List<LogSpan> spans = await(log.spans());
+        List<LogSpan> spans = await(log.archivedSpans());
         List<RunLog> added = new ArrayList<>();
         for (int i = spans.size() - 1; i >= 0 && added.size() < most; i--) {
             add(spans.get(i), added, most);

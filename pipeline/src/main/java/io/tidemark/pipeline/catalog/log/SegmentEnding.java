@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
 import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
@@ -33,7 +34,7 @@ public final class SegmentEnding {
      * without these facts it is the time of archiving.
      */
     public static Optional<Instant> completeUntil(Facts facts) {
-        Optional<Instant> ended = facts.whole(FULL).isPresent()
+        Optional<Instant> ended = facts.whole(FULL).isPresent() || facts.kind().equals(StreamedSegments.KIND)
                 ? Optional.empty()
                 : facts.text(SWITCHED).or(() -> facts.text("written")).map(UtcTime::parse);
         return Stream.concat(ended.stream(), LogFactsField.of(facts).flatMap(LogFacts::latestTime).stream())

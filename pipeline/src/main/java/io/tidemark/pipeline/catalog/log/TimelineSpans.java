@@ -8,8 +8,16 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectName;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -18,36 +26,61 @@ import reactor.core.publisher.Mono;
  * directories.
  */
 final class TimelineSpans {
-    private static final int TIMELINE_DIGITS = 8;
 
     private final SealedObjects objects;
     private final LogIndex index;
     private final SystemIdentifier system;
     private final WalSegmentSize size;
-    private final String wal;
 
     TimelineSpans(SealedObjects objects, LogIndex index, SystemIdentifier system, WalSegmentSize size) {
         this.objects = objects;
         this.index = index;
         this.system = system;
         this.size = size;
-        this.wal = ObjectNames.walPrefix(system);
     }
 
     /** Returns a span for each timeline that has segments in any form, the lowest timeline first. */
     Flux<LogSpan> spans() {
-        return first("")
-                // Skip the timeline: '0' sorts after the '.' of its history file and the '/' of its directory.
-                .expand(timeline -> first(wal + timeline + "0"))
-                .transform(inTurn(timeline -> span(TimelineId.parse(timeline)), 1));
+        return StoredHistory.timelinesAfter(objects, system, null).transform(inTurn(this::span, 1));
     }
 
-    private Mono<String> first(String after) {
-        return objects.names(wal, after)
-                .map(name -> name.value().substring(wal.length()))
-                .filter(name -> name.length() > TIMELINE_DIGITS)
-                .map(name -> name.substring(0, TIMELINE_DIGITS))
-                .next();
+    /** Does the same, and extends each span by the streamed WAL behind it, unless a later timeline has all of that too. */
+    Mono<List<LogSpan>> withStreamed() {
+        return new StreamedSegments(objects, system)
+                .pieces()
+                .collect(StreamedWal::new, StreamedWal::add)
+                .flatMap(streamed -> spans().collectList()
+                        .flatMap(archived -> streamed.isEmpty()
+                                ? Mono.just(archived)
+                                : histories().map(histories -> extended(archived, streamed, histories))));
+    }
+
+    private Mono<List<TimelineHistory>> histories() {
+        return StoredHistory.timelinesAfter(objects, system, TimelineId.FIRST)
+                .transform(inTurn(
+                        timeline -> StoredHistory.orNone(objects, system, timeline)
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1))
+                .collectList();
+    }
+
+    private List<LogSpan> extended(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
+        Map<TimelineId, LogSpan> spans = new TreeMap<>();
+        archived.forEach(span -> spans.put(span.timeline(), span));
+        for (StreamedWal.Part part : streamed.parts(
+                size, segment -> archived.stream().anyMatch(span -> span.contains(segment)), histories)) {
+            WalSegmentName segment = part.segment();
+            boolean isCopied = histories.stream()
+                    .flatMap(history -> history.endOf(segment.timeline()).stream())
+                    .anyMatch(left -> !left.isBefore(part.end()) && left.isBefore(segment.end(size)));
+            if (!isCopied) {
+                spans.merge(
+                        segment.timeline(),
+                        new LogSpan(segment, segment),
+                        (span, one) -> span.last().compareTo(segment) < 0 ? new LogSpan(span.first(), segment) : span);
+            }
+        }
+        return List.copyOf(spans.values());
     }
 
     private Mono<LogSpan> span(TimelineId timeline) {

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.catalog.timeline;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -22,6 +24,11 @@ import java.util.stream.Collectors;
  */
 public final class SegmentRuns {
     private final NavigableMap<WalSegmentName, Run> byFirst = new TreeMap<>();
+
+    /** Where the streamed WAL ends in the last segments of timelines. */
+    private final Map<WalSegmentName, Lsn> unfinished = new HashMap<>();
+
+    private final NavigableSet<WalSegmentName> broken = new TreeSet<>();
 
     /** @param storedBytes the size of all objects together */
     record Run(WalSegmentName first, WalSegmentName last, long storedBytes) {
@@ -47,6 +54,8 @@ public final class SegmentRuns {
     public SegmentRuns copy() {
         SegmentRuns copy = new SegmentRuns();
         copy.byFirst.putAll(byFirst);
+        copy.unfinished.putAll(unfinished);
+        copy.broken.addAll(broken);
         return copy;
     }
 
@@ -71,6 +80,33 @@ public final class SegmentRuns {
                     made.storedBytes() + after.getValue().storedBytes());
         }
         put(made);
+    }
+
+    /** Adds the last segment of a timeline, of which only the beginning was streamed. */
+    void addUnfinished(WalSegmentName segment, Lsn end, long storedBytes) {
+        add(segment, storedBytes);
+        unfinished.put(segment, end);
+    }
+
+    /** Returns where an unfinished segment ends; empty for other segments. */
+    public Optional<Lsn> unfinishedEnd(WalSegmentName segment) {
+        return Optional.ofNullable(unfinished.get(segment));
+    }
+
+    /** Notes a segment that is not in the set, although streamed pieces prove that it was written. */
+    void addBroken(WalSegmentName segment) {
+        broken.add(segment);
+    }
+
+    public NavigableSet<WalSegmentName> broken() {
+        return Collections.unmodifiableNavigableSet(broken);
+    }
+
+    /** Returns the longest spans without a gap of all timelines, ascending. */
+    public List<LogSpan> spans(WalSegmentSize size) {
+        return timelines().stream()
+                .flatMap(timeline -> spans(timeline, size).stream())
+                .toList();
     }
 
     public void remove(WalSegmentName segment) {

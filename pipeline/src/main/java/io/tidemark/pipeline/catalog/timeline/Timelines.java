@@ -155,12 +155,16 @@ public final class Timelines {
                 .toList();
     }
 
+    private Lsn endOf(LogSpan span) {
+        return wal.unfinishedEnd(span.last()).orElseGet(() -> span.last().end(size));
+    }
+
     private boolean leaves(TimelinePath path, TimelineId timeline) {
         Optional<TimelinePath.Leg> leg = path.leg(timeline);
         return wal.extent(timeline)
                 .filter(all -> leg.isEmpty()
                         || leg.map(TimelinePath.Leg::end)
-                                .filter(all.last().end(size)::isAfter)
+                                .filter(endOf(all)::isAfter)
                                 .isPresent())
                 .isPresent();
     }
@@ -192,7 +196,7 @@ public final class Timelines {
                         .map(parent -> "from timeline " + parent.timeline().number() + " at " + parent.end() + ", ")
                         .orElse("")
                 + wal.extent(timeline)
-                        .map(all -> "WAL archived to " + all.last().end(size))
+                        .map(all -> "WAL archived to " + endOf(all))
                         .orElse("no WAL archived")
                 + (isAbandoned(timeline) ? ", abandoned" : "")));
         return lines;

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param segments the number of segments from {@code first} to {@code through}
  * @param storedBytes about how many bytes these segments take in the repository
  * @param gaps the missing segments after {@code through}; empty if neither a later segment nor a history file shows that there were more
+ * @param streamedEnd where the WAL ends if only the beginning of {@code through} was streamed; otherwise null
  */
 public record WalReach(
-        WalSegmentName first, @Nullable WalSegmentName through, long segments, long storedBytes, List<Gap> gaps) {
+        WalSegmentName first,
+        @Nullable WalSegmentName through,
+        long segments,
+        long storedBytes,
+        List<Gap> gaps,
+        @Nullable Lsn streamedEnd) {
     /** More gaps are not named, because nobody would read them all. */
     private static final int MAX_GAPS = 20;
 
@@ -42,6 +48,20 @@ public record WalReach(
         return through == null ? first.start(size) : through.end(size);
     }
 
+    /** Does the same, but returns where the WAL really ends if the last segment is unfinished. */
+    public Lsn lastPosition(WalSegmentSize size) {
+        return streamedEnd == null ? end(size) : streamedEnd;
+    }
+
+    /** Whether the WAL reaches the last segment of a standby's backup, and the backup itself has more of that segment. */
+    public boolean endsInOwnSegmentOf(Header backup) {
+        return backup.ownWal() != null
+                && (streamedEnd == null
+                        ? end(backup.cluster().segmentSize()).equals(backup.archivedUntil())
+                        : !streamedEnd.isBefore(backup.archivedUntil())
+                                && streamedEnd.isBefore(backup.stop().lsn()));
+    }
+
     /** Follows the path from run to run. */
     static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
         WalReach reach = unbroken(path, path.segmentAt(from, size), size, wal);
@@ -51,8 +71,14 @@ public record WalReach(
             WalSegmentName missing = path.segmentAt(before.end(size), size);
             Optional<WalSegmentName> next = next(path, missing, size, wal);
             if (next.isEmpty()) {
-                // A history file proves that all segments before the beginning of its timeline were written.
+                // A history file proves that all segments before the beginning of its timeline were written. Streamed
+                // pieces prove it for their own segment.
                 Lsn written = path.legs().get(path.legs().size() - 1).begin().alignedDown(size.bytes());
+                for (WalSegmentName broken : wal.broken()) {
+                    if (path.segmentAt(broken.start(size), size).equals(broken) && written.isBefore(broken.end(size))) {
+                        written = broken.end(size);
+                    }
+                }
                 if (before.end(size).isBefore(written)) {
                     gaps.add(new Gap(missing, path.segmentAt(written.plus(-1), size)));
                 }
@@ -61,7 +87,7 @@ public record WalReach(
             gaps.add(new Gap(missing, path.segmentAt(next.get().start(size).plus(-1), size)));
             before = unbroken(path, next.get(), size, wal);
         }
-        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps);
+        return new WalReach(reach.first, reach.through, reach.segments, reach.storedBytes, gaps, reach.streamedEnd);
     }
 
     /** Returns the WAL from a segment to the first gap, and does not look for later gaps. */
@@ -76,7 +102,13 @@ public record WalReach(
             segments += read.count();
             bytes += read.storedBytes();
         }
-        return new WalReach(first, through, segments, bytes, List.of());
+        return new WalReach(
+                first,
+                through,
+                segments,
+                bytes,
+                List.of(),
+                through == null ? null : wal.unfinishedEnd(through).orElse(null));
     }
 
     /** Returns how far a recovery from a backup gets along a path. */

@@ -67,7 +67,7 @@ public final class ServerAccess {
     }
 
     /** Runs the steps of a probe on a connection of their own. */
-    void with(SessionMode mode, Consumer<PostgresConnection> steps) {
+    public void with(SessionMode mode, Consumer<PostgresConnection> steps) {
         with(connect(mode), steps);
     }
 

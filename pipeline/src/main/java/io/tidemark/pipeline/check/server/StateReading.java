@@ -34,12 +34,15 @@ final class StateReading {
             "data_directory",
             "fsync",
             "full_page_writes",
+            "max_slot_wal_keep_size",
             "max_wal_senders",
             "max_wal_size",
             "pg_tde.wal_encrypt",
             "recovery_min_apply_delay",
             "restore_command",
             "shared_preload_libraries",
+            "synchronous_commit",
+            "synchronous_standby_names",
             "wal_level",
             "wal_segment_size");
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.archive;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
@@ -56,6 +57,13 @@ public final class ArchiveGetCommand implements Verb {
             description = "Nothing up to this segment is ever absent. Written by restore.")
     @Nullable
     String through;
+
+    @Option(
+            names = "--streamed",
+            paramLabel = "LSN",
+            description = "Streamed WAL goes at least up to this position. Written by restore.")
+    @Nullable
+    String streamed;
 
     @Option(
             names = "--branch",
@@ -145,7 +153,16 @@ public final class ArchiveGetCommand implements Verb {
                 through == null ? null : WalSegmentName.parse(through),
                 branch == null
                         ? ChosenBranch.in(origin.directory())
-                        : ChosenBranch.at(origin.directory().resolve(branch)));
+                        : ChosenBranch.at(origin.directory().resolve(branch)),
+                streamed == null ? null : position(streamed));
+    }
+
+    private static Lsn position(String text) {
+        try {
+            return Lsn.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new UsageError("--streamed '" + text + "', expected an LSN such as 16/B374D848", e);
+        }
     }
 
     /** Reports a doubt, unless a standby may be told "absent" instead. Blocks. */

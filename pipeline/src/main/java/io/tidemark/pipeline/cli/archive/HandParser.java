@@ -4,7 +4,6 @@ import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
-import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +23,7 @@ public final class HandParser {
     private @Nullable String cluster;
     private @Nullable String through;
     private @Nullable String branch;
+    private @Nullable String streamed;
     private boolean standby;
     private @Nullable String asOf;
     private Verbosity verbosity = Verbosity.NORMAL;
@@ -35,9 +35,12 @@ public final class HandParser {
     public static Invocation archivePush(String[] args) {
         HandParser parser = new HandParser("archive-push");
         parser.read(args);
-        if (!parser.repositories.isEmpty() || parser.through != null || parser.branch != null) {
+        if (!parser.repositories.isEmpty()
+                || parser.through != null
+                || parser.branch != null
+                || parser.streamed != null) {
             throw new UsageError(
-                    "archive-push has no --repository, --through and --branch: it writes to every repository");
+                    "archive-push has no --repository, --through, --streamed and --branch: it writes to every repository");
         }
         if (parser.standby) {
             throw new UsageError(
@@ -64,6 +67,7 @@ public final class HandParser {
         command.repositories = List.copyOf(parser.repositories);
         command.through = parser.through;
         command.branch = parser.branch;
+        command.streamed = parser.streamed;
         command.standby = parser.standby;
         command.asOf = parser.asOf;
         return new Invocation(command, parser.options());
@@ -109,8 +113,7 @@ public final class HandParser {
         switch (argument) {
             case "--quiet" -> verbosity = Verbosity.QUIET;
             case "--standby" -> standby = true;
-            case "--with-pieces" ->
-                throw new NotInThisVersion("--with-pieces belongs to streamed WAL, which is not in this version");
+
             default -> throw new UsageError("unknown option " + name, "tidemark " + command + " --help");
         }
     }
@@ -124,6 +127,7 @@ public final class HandParser {
             case "--repository-as-of" -> asOf = value;
             case "--through" -> through = value;
             case "--branch" -> branch = value;
+            case "--streamed" -> streamed = value;
             default -> throw new IllegalStateException("takesValue and option disagree about " + name);
         }
     }

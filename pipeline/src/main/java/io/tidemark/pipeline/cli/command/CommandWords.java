@@ -48,8 +48,14 @@ public final class CommandWords {
     /** Returns whether the next word is the value of this option. Knows the options that may stand before a command. */
     public static boolean takesValue(String option) {
         return switch (option) {
-            case "--config", "--set", "--cluster", "--repository", "--repository-as-of", "--through", "--branch" ->
-                true;
+            case "--config",
+                    "--set",
+                    "--cluster",
+                    "--repository",
+                    "--repository-as-of",
+                    "--through",
+                    "--streamed",
+                    "--branch" -> true;
             default -> false;
         };
     }

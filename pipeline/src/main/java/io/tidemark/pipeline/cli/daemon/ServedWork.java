@@ -13,6 +13,7 @@ import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.daemon.schedule.ScheduledJobs;
 import io.tidemark.pipeline.daemon.service.InForce;
 import io.tidemark.pipeline.daemon.service.OtherServices;
+import io.tidemark.pipeline.daemon.service.Receivers;
 import io.tidemark.pipeline.daemon.service.Service;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
@@ -21,10 +22,11 @@ import io.tidemark.pipeline.event.EventLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, and takes scheduled backups.
+ * The work of the daemon under the valid configuration: it answers calls, counts for the metrics, takes scheduled backups, and streams WAL.
  */
 final class ServedWork implements DaemonWork {
     private final CommandContext daemon;
@@ -36,6 +38,9 @@ final class ServedWork implements DaemonWork {
     private final @Nullable MetricsPort port;
     /** Null for a daemon in the background, which ends when nobody needs it. */
     private final @Nullable ScheduledJobs schedules;
+
+    /** Stays empty for a daemon in the background, because its slot would keep WAL after it has ended. */
+    private final Disposable.Swap receivers = Disposables.swap();
 
     private volatile @Nullable Served served;
 
@@ -67,7 +72,11 @@ final class ServedWork implements DaemonWork {
             port.moveTo(configuration.configuration().daemon().metrics());
         }
         if (schedules != null) {
-            schedules.follow(next.context(), configuration.file());
+            schedules.follow(
+                    next.context(),
+                    configuration.file()); // The old receivers end first, because each slot serves one connection.
+            receivers.update(Disposables.disposed());
+            receivers.update(Receivers.start(next.context()));
         }
         Served now = served;
         if (now == null) {
@@ -94,6 +103,7 @@ final class ServedWork implements DaemonWork {
     @Override
     public Mono<Void> end() {
         looking.dispose();
+        receivers.dispose();
         if (port != null) {
             port.dispose();
         }

@@ -6,7 +6,6 @@ import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** Declares the settings of rehearsals, {@code cluster.<name>.rehearse}. {@link ScheduleSettings} includes them. */
 public final class RehearsalSettings {
@@ -95,12 +94,4 @@ public final class RehearsalSettings {
             List.of(DIRECTORY, PROGRAMS, ROLE, SERVER_SETTING, AMCHECK, MAX_TIME, REPOSITORY, CHECK);
 
     private RehearsalSettings() {}
-
-    /** Any text of a form. */
-    private record Words(String expected, String form) implements SettingType<String> {
-        @Override
-        public Optional<String> parse(String text) {
-            return Optional.of(text).filter(given -> given.matches(form) && given.indexOf('\0') < 0);
-        }
-    }
 }

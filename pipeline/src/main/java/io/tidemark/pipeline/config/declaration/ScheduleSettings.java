@@ -72,7 +72,10 @@ public final class ScheduleSettings {
 
     /** Sorted by command, because the settings of one command must stand together in a configuration file. */
     static final List<Setting<?>> ALL = Stream.<List<? extends Setting<?>>>of(
-                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE), JOBS, RehearsalSettings.OTHERS)
+                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE),
+                    JOBS,
+                    RehearsalSettings.OTHERS,
+                    ReceiveSettings.ALL)
             .<Setting<?>>flatMap(List::stream)
             .sorted(Comparator.comparing(
                     setting -> Setting.split(setting.pattern()).get(2)))

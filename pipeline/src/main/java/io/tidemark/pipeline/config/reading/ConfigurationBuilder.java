@@ -13,6 +13,7 @@ import io.tidemark.pipeline.config.KeyCacheSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeySettings;
 import io.tidemark.pipeline.config.Limits;
+import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.config.declaration.DaemonSettings;
 import io.tidemark.pipeline.config.declaration.LimitSettings;
+import io.tidemark.pipeline.config.declaration.ReceiveSettings;
 import io.tidemark.pipeline.config.declaration.RetentionSettings;
 import io.tidemark.pipeline.config.declaration.ScheduleSettings;
 import io.tidemark.pipeline.config.declaration.Setting;
@@ -125,7 +127,13 @@ final class ConfigurationBuilder {
                         values.orNull(RetentionSettings.WITHIN, name),
                         values.orNull(RetentionSettings.WINDOW, name),
                         values.required(RetentionSettings.GRACE, name)),
-                new RehearsalValues(values, faults).of(name));
+                new RehearsalValues(values, faults).of(name),
+                new ReceiveRules(
+                        values.required(ReceiveSettings.IN_DAEMON, name),
+                        values.orNull(ReceiveSettings.CONNECTION, name),
+                        values.required(ReceiveSettings.SLOT, name),
+                        values.required(ReceiveSettings.SYNCHRONOUS, name),
+                        values.required(ReceiveSettings.INTERVAL, name)));
     }
 
     private Map<String, CronExpression> jobs(String cluster) {

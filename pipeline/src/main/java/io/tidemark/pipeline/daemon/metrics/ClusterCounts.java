@@ -18,6 +18,7 @@ final class ClusterCounts implements EventLog {
     private final Map<String, RepositoryFigures> repositories = new ConcurrentHashMap<>();
     private final Map<String, Long> failures = new ConcurrentHashMap<>();
     private final AtomicLong fetched = new AtomicLong();
+    private volatile Standing.Receiver receiver = Standing.Receiver.NONE;
 
     ClusterCounts(Clock clock) {
         this.clock = clock;
@@ -37,6 +38,9 @@ final class ClusterCounts implements EventLog {
             case "TM-ARC-031" -> failed(event, repository, FailureWord.SKIPPED);
             case "TM-ARC-043" -> failures.merge(FailureWord.of(event.cause()), 1L, Long::sum);
             case "TM-ARC-011" -> fetched.incrementAndGet();
+            case "TM-RCV-001" -> receiver = Standing.Receiver.STREAMING;
+            case "TM-RCV-002", "TM-RCV-010" -> receiver = Standing.Receiver.INTERRUPTED;
+            case "TM-RCV-003", "TM-RCV-011" -> receiver = Standing.Receiver.NONE;
             default -> {
                 // other events change no figure
             }
@@ -56,6 +60,10 @@ final class ClusterCounts implements EventLog {
 
     Map<String, Long> failures() {
         return new TreeMap<>(failures);
+    }
+
+    Standing.Receiver receiver() {
+        return receiver;
     }
 
     long fetched() {

@@ -162,7 +162,8 @@ final class ClusterWatch {
                 cluster.allowedBackupAge().apply(clock.instant()),
                 repositories.stream()
                         .map(watched -> standing(watched, found.answer(), spans))
-                        .toList());
+                        .toList(),
+                counts.receiver());
     }
 
     private static Survey.Answer<Span> span(Watched watched) {

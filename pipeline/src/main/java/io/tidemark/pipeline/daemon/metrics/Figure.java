@@ -30,6 +30,15 @@ enum Figure {
                     + " missing where nothing is written",
             "cluster"),
 
+    WAL_SLOT(
+            "tidemark_wal_slot_retained_bytes",
+            "WAL that a replication slot kept in pg_wal at the last checkpoint",
+            "cluster",
+            "slot"),
+    RECEIVING(
+            "tidemark_receive_streaming",
+            "1 while the service streams WAL, 0 while it cannot; missing without receive.in-daemon, and while all hosts are standbys",
+            "cluster"),
     ARCHIVED_FILES("tidemark_archived_files_total", "files that the repository took", "cluster", "repository"),
     ARCHIVED_BYTES(
             "tidemark_archived_bytes_total",

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,10 @@ record Sample(Figure figure, List<String> labels, double value) {
             kinds(cluster.failures().keySet())
                     .forEach(kind -> samples.add(
                             Figure.FAILURES, cluster.failures().getOrDefault(kind, 0L), cluster.name(), kind));
+            if (cluster.receiver() != Standing.Receiver.NONE) {
+                samples.add(
+                        Figure.RECEIVING, cluster.receiver() == Standing.Receiver.STREAMING ? 1 : 0, cluster.name());
+            }
             samples.add(Figure.FETCHED, cluster.fetched(), cluster.name());
             ofSchedule(samples, cluster.name(), cluster.schedule());
             cluster.jobs().forEach(job -> ofJob(samples, cluster.name(), job));
@@ -77,6 +82,7 @@ record Sample(Figure figure, List<String> labels, double value) {
         samples.add(Figure.WAL_WRITTEN, wal.writtenBytes(), name);
         samples.add(Figure.WAL_FREE, directory.freeBytes(), name);
         samples.add(Figure.WAL_SIZE, directory.sizeBytes(), name);
+        new TreeMap<>(directory.slots()).forEach((slot, bytes) -> samples.add(Figure.WAL_SLOT, bytes, name, slot));
         wal.lasts().ifPresent(time -> samples.add(Figure.WAL_LASTS, time.toSeconds(), name));
     }
 

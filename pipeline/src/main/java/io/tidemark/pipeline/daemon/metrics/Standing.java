@@ -46,12 +46,21 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable Schedule schedule,
             List<Job> jobs,
             Duration allowedBackupAge,
-            List<Repository> repositories) {
+            List<Repository> repositories,
+            Receiver receiver) {
         public Cluster {
             failures = Map.copyOf(failures);
             jobs = List.copyOf(jobs);
             repositories = List.copyOf(repositories);
         }
+    }
+
+    /** What the service's receiver of WAL does. */
+    public enum Receiver {
+        /** There is none, or it has no primary to stream from. */
+        NONE,
+        STREAMING,
+        INTERRUPTED
     }
 
     /**

@@ -18,6 +18,8 @@ import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
 import io.tidemark.pipeline.check.recovery.RecoveryProbe;
 import io.tidemark.pipeline.check.recovery.RivalsProbe;
+import io.tidemark.pipeline.check.replication.SlotProbe;
+import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import io.tidemark.pipeline.check.server.ArchiverProbe;
 import io.tidemark.pipeline.check.server.ConnectionProbe;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
@@ -37,6 +39,7 @@ import io.tidemark.pipeline.check.store.StoreProbe;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -103,6 +106,12 @@ public final class CheckOperation {
         run.add("daemon", daemon);
         addServer(run, state, archiveCommand, keyServices);
         addRepositories(run, state.system().cache(), repositories);
+        if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
+            run.add(
+                    SynchronousProbe.NAME,
+                    new SynchronousProbe(
+                            access, state.server(), cluster.receive().slot(), repositories, mode));
+        }
         Duration left = deadline.minus(MARGIN);
         Duration patience = left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
         Mono<Instant> changed = Mono.fromCallable(() -> ConfigurationProbe.changed(context.effective()));
@@ -134,6 +143,7 @@ public final class CheckOperation {
         run.add(ArchiverProbe.NAME, new ArchiverProbe(server, state.waiting(), state.freeForWal(), context.clock()));
         run.add(TdeProbe.NAME, new TdeProbe(state.access(), server));
         run.add(ReplicationProbe.NAME, new ReplicationProbe(state.access(), server));
+        run.add(SlotProbe.NAME, new SlotProbe(state.access(), server, cluster.receive()));
         PrincipalKeys principals =
                 context.principalKeys(StandIns.of(cluster.tde().providers()), cluster.dataDirectory());
         run.add(

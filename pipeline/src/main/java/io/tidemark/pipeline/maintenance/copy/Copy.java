@@ -4,10 +4,15 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamPiece;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -15,6 +20,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.GenerationCopy;
@@ -37,8 +43,7 @@ public final class Copy {
     private static final List<String> CAPTURES = List.of("tde", "tde-keys");
 
     /** Captures come before the WAL and the backups that need them, and no WAL comes before the mark that abandons it. */
-    private static final List<String> BEFORE_BACKUPS =
-            List.of("abandoned", "tde", "tde-keys", "wal", "rival", "stream");
+    private static final List<String> BEFORE_BACKUPS = List.of("abandoned", "tde", "tde-keys", "wal", "rival");
 
     private final KeysetAccess access;
     private final MarkWriter writer;
@@ -53,6 +58,7 @@ public final class Copy {
         Route route = route(from, to, share, Progress.silent());
         for (Inventory system : RootInfo.of(from).systems()) {
             route.plan(beforeBackups(route, system.system()));
+            route.plan(pieces(route, system));
             new HoldCopy(route, system.system()).plan();
             eachBackup(route, system, BackupCopy::plan);
         }
@@ -69,6 +75,7 @@ public final class Copy {
         awaitDone(generations(from, to));
         for (Inventory system : RootInfo.of(from).systems()) {
             route.copy(beforeBackups(route, system.system()));
+            route.copyInOrder(pieces(route, system));
             new HoldCopy(route, system.system()).run();
             eachBackup(route, system, BackupCopy::run);
         }
@@ -86,9 +93,37 @@ public final class Copy {
             Route route = route(from, to, Share.WHOLE, Progress.silent());
             return generations(from, to)
                     .thenMany(wanted(route, system, parts(system, CAPTURES).concatWith(Flux.fromIterable(prefixes))))
+                    .concatWith(
+                            prefixes.stream()
+                                            .anyMatch(prefix -> prefix.endsWith(".history")
+                                                    || prefix.equals(ObjectNames.walPrefix(system)))
+                                    ? leftBehind(route, system)
+                                    : Flux.empty())
                     .transform(inTurn(route::copying, 1))
                     .then(Mono.fromSupplier(route::report));
         });
+    }
+
+    /** Returns the streamed pieces that the target lacks, of segments that no server will archive, because their timeline was left. */
+    private static Flux<StoredObject> leftBehind(Route route, SystemIdentifier system) {
+        SealedObjects source = route.from.objects();
+        StreamedSegments streamed = new StreamedSegments(source, system);
+        return streamed.segmentSize()
+                .flatMapMany(size -> streamed.objectsOf(
+                        size,
+                        segment -> StoredHistory.timelinesAfter(source, system, segment.timeline())
+                                .hasElements()
+                                .flatMap(isLeft -> isLeft
+                                        ? streamed.isArchived(segment).map(archived -> !archived)
+                                        : Mono.just(false))))
+                .transform(inTurn(
+                        piece -> route.to
+                                .store()
+                                .stat(piece.name())
+                                .hasElement()
+                                .filter(there -> !there)
+                                .map(lacking -> piece),
+                        1));
     }
 
     private Route route(Repository from, Repository to, Share share, Progress progress) {
@@ -117,6 +152,24 @@ public final class Copy {
 
     private static Flux<StoredObject> beforeBackups(Route route, SystemIdentifier system) {
         return wanted(route, system, parts(system, BEFORE_BACKUPS));
+    }
+
+    /** Returns the streamed pieces that the target lacks, of segments that are not archived. */
+    private static Flux<StoredObject> pieces(Route route, Inventory system) {
+        WalSegmentSize size = system.streamed().isEmpty() ? null : system.segmentSize();
+        if (size == null) {
+            return Flux.empty();
+        }
+        SegmentRuns archived = system.normalSegments();
+        ExpiredWal expired = system.expiredWal();
+        return route.missing(ObjectNames.streamPrefix(system.system())).filter(object -> {
+            StreamPiece piece = StreamedSegments.pieceOf(object.name());
+            return route.share.has(object.name())
+                    && isKnown(route, object)
+                    && piece != null
+                    && !archived.contains(piece.segment(size))
+                    && expired.rangeOf(piece.segment(size)) == null;
+        });
     }
 
     private static Flux<String> parts(SystemIdentifier system, List<String> names) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.copy;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.CopyReceipt;
 import io.tidemark.pipeline.catalog.Repository;
@@ -57,6 +58,26 @@ final class Route {
                         from.store().capabilities().concurrency(),
                         to.store().capabilities().concurrency()));
         awaitDone(listed.flatMap(copy::of, atOnce, 1).doOnNext(this::count));
+    }
+
+    /**
+     * Copies streamed pieces one after the other, so that an interrupted copy leaves no hole. It ends early if the source has deleted
+     * one meanwhile: then the segment is archived, and the next copy brings that.
+     */
+    void copyInOrder(Flux<StoredObject> pieces) {
+        awaitDone(pieces.transform(inTurn(
+                        piece -> copy.of(piece)
+                                .flatMap(receipt -> receipt instanceof CopyReceipt.Unfit
+                                        ? from.store()
+                                                .stat(piece.name())
+                                                .doOnNext(damaged -> count(receipt))
+                                                .thenReturn(false)
+                                        : Mono.fromSupplier(() -> {
+                                            count(receipt);
+                                            return true;
+                                        })),
+                        1))
+                .takeWhile(copied -> copied));
     }
 
     /** Copies and counts one object when it is subscribed. */

@@ -139,6 +139,7 @@ public final class Expiry {
         }
         WalExpiry wal = new WalExpiry(repository, writer, deletion, policy.grace(), clock);
         sweeps.forEach((system, sweep) -> {
+            wal.deleteArchivedPieces(system);
             if (newest.isEmpty() || unreadable.contains(system.system())) {
                 return;
             }

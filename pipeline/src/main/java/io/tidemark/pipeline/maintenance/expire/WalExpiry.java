@@ -10,12 +10,14 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
@@ -23,10 +25,13 @@ import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -76,11 +81,15 @@ final class WalExpiry {
                 size,
                 clock,
                 grace.isZero() ? null : writer.clock().instant().plus(grace));
+        Flux<WalSegmentName> streamed = Flux.fromIterable(
+                        system.streamed().parts(size, system.normalSegments()::contains, List.of()))
+                .map(StreamedWal.Part::segment);
         awaitEach(
                 repository
                         .store()
                         .list(ObjectNames.walPrefix(id))
                         .mapNotNull(WalExpiry::segment)
+                        .mergeComparingWith(streamed, Comparator.naturalOrder())
                         .distinctUntilChanged(),
                 segment -> {
                     if (!segment.fits(size)
@@ -104,6 +113,26 @@ final class WalExpiry {
             forgetLists(id, next.number() - LISTS_KEPT);
         }
         delete(id, next);
+        if (!system.streamed().isEmpty()) {
+            deletePieces(
+                    system,
+                    size,
+                    segment ->
+                            next.isRemoved(segment) && !system.normalSegments().contains(segment));
+        }
+    }
+
+    /** Deletes the streamed pieces of segments that are archived. No rule keeps them, and they have no grace period. */
+    void deleteArchivedPieces(Inventory system) {
+        WalSegmentSize size = system.streamed().isEmpty() ? null : system.segmentSize();
+        if (size != null) {
+            deletePieces(system, size, system.normalSegments()::contains);
+        }
+    }
+
+    private void deletePieces(Inventory system, WalSegmentSize size, Predicate<WalSegmentName> which) {
+        deletion.delete(new StreamedSegments(repository.objects(), system.system())
+                .objectsOf(size, segment -> Mono.just(which.test(segment))));
     }
 
     /** Notes why the WAL of a system stays as it is. */

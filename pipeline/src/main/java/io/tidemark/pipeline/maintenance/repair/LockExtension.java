@@ -5,14 +5,17 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * For a store that locks objects against deletion: extends the lock of everything that kept backups need, including packs of
@@ -50,6 +54,7 @@ public final class LockExtension {
                         names(repository, system.system() + "/tde/"),
                         names(repository, system.system() + "/tde-keys/"))));
                 locked += await(locks.byDirectory(wal(repository, system, kept)));
+                locked += await(locks.each(streamedOnly(repository, system)));
             }
         }
         return new LockReport(
@@ -83,6 +88,17 @@ public final class LockExtension {
                 .min(WalSegmentName::compareTo)
                 .orElseThrow();
         return names(repository, ObjectNames.walPrefix(system.system())).filter(name -> isNotBefore(first, name));
+    }
+
+    /** Returns the streamed pieces of segments that are not archived. */
+    private static Flux<ObjectName> streamedOnly(Repository repository, Inventory system) {
+        WalSegmentSize size = system.streamed().isEmpty() ? null : system.segmentSize();
+        SegmentRuns archived = system.normalSegments();
+        return size == null
+                ? Flux.empty()
+                : new StreamedSegments(repository.objects(), system.system())
+                        .objectsOf(size, segment -> Mono.just(!archived.contains(segment)))
+                        .map(StoredObject::name);
     }
 
     /** Returns the backup's first segment as if it were on timeline 1, because only positions are compared. */

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -50,6 +51,7 @@ final class ArchivedWal {
     private final Clock clock;
     private final SegmentRuns normal;
     private final SegmentRuns needed = new SegmentRuns();
+    private final StreamedWal streamed;
     private final Map<TimelineId, StoredHistory> histories;
     private final Map<TimelineId, Long> averageBytes = new HashMap<>();
     private final boolean hasBranches;
@@ -75,12 +77,11 @@ final class ArchivedWal {
         SegmentRuns stored = inventory.segments().copy();
         stored.leaveOut(size);
         segments(stored).filter(isNeeded).forEach(segment -> needed.add(segment, 0));
+        this.streamed = inventory.streamed();
     }
 
     private Stream<WalSegmentName> segments(SegmentRuns runs) {
-        return runs.timelines().stream()
-                .flatMap(timeline -> runs.spans(timeline, size).stream())
-                .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST));
+        return runs.spans(size).stream().flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST));
     }
 
     /** Returns the name that decides which shard takes an object. All segments of a stretch have the same. */
@@ -139,6 +140,11 @@ final class ArchivedWal {
         return needed.contains(segment);
     }
 
+    /** Whether streamed pieces cover all of a segment. */
+    boolean isStreamed(WalSegmentName segment) {
+        return streamed.endIn(segment, size).equals(segment.end(size));
+    }
+
     boolean isNormal(WalSegmentName segment) {
         return normal.contains(segment);
     }
@@ -171,7 +177,8 @@ final class ArchivedWal {
 
     /** Returns a segment as PostgreSQL reads it. */
     Flux<ByteBuf> content(WalSegmentName segment) {
-        Flux<ByteBuf> anyForm = new StoredSegments(objects, system).content(segment, size);
+        Flux<ByteBuf> anyForm =
+                new StoredSegments(objects, system).withStreamed(size).content(segment, size);
         return !isNormal(segment)
                 ? anyForm
                 : objects.file(name(segment).objectName(), size.bytes(), facts -> {
@@ -219,8 +226,6 @@ final class ArchivedWal {
                                 STRETCH,
                                 1),
                 segment -> users.add(segment, 0));
-        return users.timelines().stream()
-                .flatMap(timeline -> users.spans(timeline, size).stream())
-                .toList();
+        return users.spans(size);
     }
 }

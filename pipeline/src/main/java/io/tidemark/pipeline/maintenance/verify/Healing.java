@@ -14,6 +14,8 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
 import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.StreamPiece;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.damage.Damage;
@@ -90,6 +92,9 @@ final class Healing {
         List<String> reasons = new ArrayList<>();
         for (Repository source : sources) {
             try {
+                if (object instanceof CatalogName.Segment segment && healStreamed(system, segment.segment(), source)) {
+                    return;
+                }
                 ObjectName name = formIn(source, system.system(), object);
                 requireSameFile(source, system.system(), object, name);
                 CopyReceipt receipt = await(SealedCopy.sealedAnew(source.objects(), target.objects(), name));
@@ -106,6 +111,23 @@ final class Healing {
             }
         }
         failures.put(object, String.join("; ", reasons));
+    }
+
+    /** Brings the pieces of a segment that the source has not archived either. Returns whether any was missing or corrupt here. */
+    private boolean healStreamed(Inventory system, WalSegmentName segment, Repository source) {
+        WalSegmentSize size = sizeOf(system);
+        StreamedSegments theirs = new StreamedSegments(source.objects(), system.system());
+        if (size == null || system.normalSegments().contains(segment) || await(theirs.isArchived(segment))) {
+            return false;
+        }
+        int before = repaired.size();
+        for (StreamPiece piece : await(theirs.cover(segment, size)).pieces()) {
+            if (await(SealedCopy.sealedAnew(source.objects(), target.objects(), piece.objectName()))
+                    instanceof CopyReceipt.Copied) {
+                repaired.add(piece.objectName() + " from repository \"" + source.name() + "\"");
+            }
+        }
+        return repaired.size() > before;
     }
 
     /** The source may have a segment in another form: decrypted, or still under pg_tde's encryption. */

@@ -97,8 +97,7 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
                 .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST))
                 .filter(segment -> needed.has(segment) && !system.segments().contains(segment))
                 .forEach(segment -> missing.add(segment, 0));
-        return missing.timelines().stream()
-                .flatMap(timeline -> missing.spans(timeline, size).stream())
+        return missing.spans(size).stream()
                 .map(this::gap)
                 .filter(gap -> !hasSegment(gap))
                 .toList();

@@ -133,7 +133,10 @@ final class VerifyScope implements AutoCloseable {
         needs.packs()
                 .forEach(pack -> units.add(
                         PackVerification.unit(objects, needs, pack, repository.derivations()::pages, unread, clock)));
-        units.addAll(wal == null ? List.of() : wal.units());
+        if (wal != null) {
+            units.addAll(wal.units());
+            units.addAll(new UnfinishedWal(objects, system, wal.size(), clock).units(this::isWanted));
+        }
         if (request.backup() == null && system.rivals() > 0) {
             awaitEach(
                     objects.list(ObjectNames.rivalPrefix(system.system())),

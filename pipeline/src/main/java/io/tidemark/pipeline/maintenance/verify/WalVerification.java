@@ -103,7 +103,7 @@ final class WalVerification {
         Chain before = chain;
         chain = null;
         try {
-            if (wal.isNormal(segment) || verifyAsFound(segment)) {
+            if (wal.isNormal(segment) || verifyAsFound(segment) || wal.isStreamed(segment)) {
                 verifyRecords(segment, before);
             }
         } catch (RuntimeException failure) {
@@ -176,8 +176,8 @@ final class WalVerification {
         if (failure == null) {
             return tried.get(0);
         }
-        if (!wal.isNormal(segment)) {
-            // The object is sound, so the fault lies in pg_tde's keys.
+        if (!wal.isNormal(segment)
+                && !wal.asFound(segment).isEmpty()) { // The object is sound, so the fault lies in pg_tde's keys.
             throw new KeysFailed("WAL " + segment + " cannot be decrypted: " + failure.getMessage(), failure);
         }
         judged.add(wal.name(segment));

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +131,17 @@ public final class Conninfo {
     /** Returns the server's command-line options for the session; null for none. */
     public @Nullable String options() {
         return get(Keyword.OPTIONS);
+    }
+
+    /** Returns the same for one of the hosts, with an application name. Unless a time is given, a host that is silent is soon given up. */
+    public Conninfo forReceiver(HostAddress host, String applicationName) {
+        Map<Keyword, String> one = new HashMap<>(values);
+        one.put(Keyword.HOST, host.host());
+        one.put(Keyword.HOSTADDR, Objects.requireNonNullElse(host.hostaddr(), ""));
+        one.put(Keyword.PORT, Integer.toString(host.port()));
+        one.put(Keyword.APPLICATION_NAME, applicationName);
+        one.putIfAbsent(Keyword.CONNECT_TIMEOUT, "5");
+        return new Conninfo(one, home, systemUser);
     }
 
     /** Returns the time limit for one address, until the session has started. */

@@ -104,6 +104,7 @@ public sealed interface BackendMessage {
         }
     }
 
+    /** Begins a copy stream from the server. While WAL is streamed, the client may send too. */
     record CopyOutResponse() implements BackendMessage {
         @Override
         public Kind kind() {

@@ -2,7 +2,10 @@ package io.tidemark.pipeline.postgres.message;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.tidemark.crypto.postgres.Lsn;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /** A message from this client to the server. */
@@ -86,6 +89,31 @@ public sealed interface FrontendMessage {
         @Override
         public ByteBuf encode(ByteBufAllocator allocator) {
             return withLength(text(allocator.buffer().writeByte('Q').writeInt(0), sql), 1);
+        }
+    }
+
+    /**
+     * Tells a WAL sender how far its WAL is durable here. The position is given as written, flushed and applied, so that commits wait
+     * for the same at every level of synchronous_commit.
+     *
+     * @param wantsReply whether the server should answer at once, which shows that it is alive
+     */
+    record StandbyStatus(Lsn durable, Instant now, boolean wantsReply) implements FrontendMessage {
+        private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+
+        @Override
+        public ByteBuf encode(ByteBufAllocator allocator) {
+            ByteBuf out = allocator.buffer().writeByte('d').writeInt(0).writeByte('r');
+            out.writeLong(durable.value()).writeLong(durable.value()).writeLong(durable.value());
+            return withLength(
+                    out.writeLong(ChronoUnit.MILLIS.between(EPOCH, now) * 1000).writeBoolean(wantsReply), 1);
+        }
+    }
+
+    record CopyDone() implements FrontendMessage {
+        @Override
+        public ByteBuf encode(ByteBufAllocator allocator) {
+            return allocator.buffer(5).writeByte('c').writeInt(4);
         }
     }
 

@@ -69,7 +69,7 @@ public final class MessageReader {
             case COMMAND_COMPLETE -> new BackendMessage.CommandComplete(text(in));
             case COPY_DATA -> new BackendMessage.CopyData(in.readRetainedSlice(in.readableBytes()));
             case COPY_DONE -> new BackendMessage.CopyDone();
-            case COPY_OUT_RESPONSE -> copyOut(in);
+            case COPY_OUT_RESPONSE, COPY_BOTH_RESPONSE -> copyOut(in);
             case DATA_ROW -> row(in);
             case EMPTY_QUERY_RESPONSE -> new BackendMessage.EmptyQueryResponse();
             case ERROR_RESPONSE -> new BackendMessage.ErrorResponse(notice(in));

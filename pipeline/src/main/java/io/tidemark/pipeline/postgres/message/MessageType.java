@@ -10,6 +10,7 @@ enum MessageType {
     /** A base backup sends 32 KiB at a time, WAL up to 128 KiB. */
     COPY_DATA('d', "CopyData", 1 << 20),
     COPY_DONE('c', "CopyDone", 0),
+    COPY_BOTH_RESPONSE('W', "CopyBothResponse", 8 << 10),
     COPY_OUT_RESPONSE('H', "CopyOutResponse", 8 << 10),
     DATA_ROW('D', "DataRow", 8 << 20),
     EMPTY_QUERY_RESPONSE('I', "EmptyQueryResponse", 0),

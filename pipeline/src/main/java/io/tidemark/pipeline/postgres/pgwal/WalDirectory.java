@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +26,22 @@ import org.jspecify.annotations.Nullable;
  * @param sizeBytes size of the file system
  * @param written end of the last segment that the server has finished; null if there is none yet
  * @param archiver whether the primary that runs on the directory archives at all
+ * @param slots how many bytes of WAL each replication slot kept at the last checkpoint
  */
 public record WalDirectory(
         WaitingWal waiting,
         long freeBytes,
         long sizeBytes,
         @Nullable Lsn written,
-        ArchiverProcess archiver) {
+        ArchiverProcess archiver,
+        Map<String, Long> slots) {
+    public WalDirectory {
+        slots = Map.copyOf(slots);
+    }
 
     /** For a directory whose server cannot be seen. */
     public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
-        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN);
+        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of());
     }
 
     private static final String READY = ".ready";
@@ -84,7 +90,8 @@ public record WalDirectory(
                 store.getUsableSpace(),
                 store.getTotalSpace(),
                 written(dataDirectory, newest == null || size == null ? null : newest.end(size)),
-                ArchiverProcess.of(dataDirectory, Path.of("/proc")));
+                ArchiverProcess.of(dataDirectory, Path.of("/proc")),
+                SlotFiles.retainedBytes(dataDirectory));
     }
 
     /** A server with {@code archive_mode = off} notes no finished segment. But all segments before its last checkpoint are finished. */

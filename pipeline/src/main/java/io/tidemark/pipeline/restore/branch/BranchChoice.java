@@ -232,11 +232,15 @@ public final class BranchChoice {
 
     /** Emits each different content that the repository has of a segment. */
     private Flux<StoredContent> contents(WalSegmentName segment) {
+        CatalogName name = new CatalogName.Segment(system.system(), segment);
+        boolean isStreamed = !system.unarchived().has(segment)
+                && system.inventory().streamed().endIn(segment, size).isAfter(segment.start(size));
         return catalog.contents(
-                segment.toString(),
-                new CatalogName.Segment(system.system(), segment),
-                system.rivalsOf(segment),
-                rival -> forged.add(rival.objectName().value()));
+                        segment.toString(),
+                        name,
+                        system.rivalsOf(segment),
+                        rival -> forged.add(rival.objectName().value()))
+                .switchIfEmpty(isStreamed ? reading.streamed(segment) : Mono.empty());
     }
 
     private void join(WalBranches tree, Level level, @Nullable Level next, NavigableSet<Lsn> twice) {

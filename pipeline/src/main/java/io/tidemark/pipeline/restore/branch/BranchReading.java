@@ -5,7 +5,10 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.ForeignObject;
@@ -178,6 +181,20 @@ final class BranchReading {
     }
 
     private Flux<ByteBuf> bytes(StoredContent content) {
-        return source.objects().file(content.object(), size.bytes(), facts -> {});
+        return StreamedSegments.pieceOf(content.object()) == null
+                ? source.objects().file(content.object(), size.bytes(), facts -> {})
+                : segments().content(WalSegmentName.parse(content.file()), size);
+    }
+
+    /** Emits the content of a segment that only streamed pieces hold. Its last piece names it. */
+    Mono<StoredContent> streamed(WalSegmentName segment) {
+        return segments()
+                .find(segment)
+                .filter(StoredSegments.Form::isStreamed)
+                .map(form -> StoredContent.of(segment.toString(), form.name(), form.facts()));
+    }
+
+    private StoredSegments segments() {
+        return new StoredSegments(source.objects(), backup.cluster().systemIdentifier()).withStreamed(size);
     }
 }

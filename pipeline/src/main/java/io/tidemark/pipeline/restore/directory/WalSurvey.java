@@ -11,6 +11,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -19,8 +20,10 @@ import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.stage.SegmentRecords;
+import io.tidemark.pipeline.stage.WrittenEnd;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.WalRecord;
@@ -246,10 +249,12 @@ public final class WalSurvey {
         }
     }
 
-    private void addSegments(WalListing listing, Set<TimelineId> foreign) {
+    private void addSegments(WalListing listing, Set<TimelineId> foreign) throws IOException {
         Predicate<WalSegmentName> lacking = segment -> foreign.contains(segment.timeline()) || !isStored(segment);
-        Predicate<WalSegmentName> usable =
-                segment -> request.mayReplayOldClustersWal() && !foreign.contains(segment.timeline());
+        Set<WalSegmentName> streamed = streamedFurther(listing);
+        Predicate<WalSegmentName> usable = segment -> request.mayReplayOldClustersWal()
+                && !streamed.contains(segment)
+                && !foreign.contains(segment.timeline());
         listing.segments().forEach((segment, file) -> {
             if (lacking.test(segment)) {
                 keep(listing, file);
@@ -278,6 +283,31 @@ public final class WalSurvey {
                 }
             }
         });
+    }
+
+    /** Returns the segments of which the repository's streamed pieces have more than the file here, as after a standby has lagged. */
+    private Set<WalSegmentName> streamedFurther(WalListing listing) throws IOException {
+        StreamedWal streamed = stored.inventory().streamed();
+        Set<WalSegmentName> further = new HashSet<>(listing.unreadable().keySet());
+        further.removeIf(segment -> streamed.endIn(segment, size).isBefore(segment.end(size)));
+        Map<WalSegmentName, Path> files = new HashMap<>(listing.partials());
+        files.putAll(listing.segments());
+        for (Map.Entry<WalSegmentName, Path> file : files.entrySet()) {
+            WalSegmentName segment = file.getKey();
+            Lsn end = streamed.endIn(segment, size);
+            if (end.isAfter(segment.start(size)) && !isStored(segment) && !isLeftInside(segment)) {
+                WalEnd own = found.reader()
+                        .read(
+                                segment,
+                                List.of(file.getValue()),
+                                TimelineHistory.assumed(segment.timeline()),
+                                record -> {});
+                if (own.kind() != WalEnd.Kind.INPUT && WrittenEnd.of(own).isBefore(end)) {
+                    further.add(segment);
+                }
+            }
+        }
+        return further;
     }
 
     private void keep(WalListing listing, Path file) {

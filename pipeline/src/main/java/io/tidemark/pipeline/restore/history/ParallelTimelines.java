@@ -138,6 +138,7 @@ public final class ParallelTimelines {
     /** True also if that is not known. */
     private boolean isArchivedAfter(WalSegmentName segment, Instant time) {
         return await(new StoredSegments(source.objects(), system.system())
+                .withStreamed(timelines.size())
                 .find(segment)
                 .flatMap(form -> new CatalogReader(source).written(form.name().objectName()))
                 .map(time::isBefore)

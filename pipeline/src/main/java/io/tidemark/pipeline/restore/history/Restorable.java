@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * What a restore can use of one system. It begins with the repository's {@link Inventory}, and the plan adds the segments that need a decision first:
- * those under pg_tde's encryption, conflicting WAL, and the WAL that only the old cluster has. No method but {@link #of} reads. Not thread-safe.
+ * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. No method but {@link #of} reads. Not thread-safe.
  */
 public final class Restorable {
     private final Inventory inventory;
@@ -138,6 +138,17 @@ public final class Restorable {
         if (!wal.contains(segment)) {
             wal.add(segment, size.bytes());
         }
+    }
+
+    /** Adds the segments that only streamed pieces hold. This comes last, because any later segment turns an unfinished one into a gap. */
+    public void addStreamed(Map<TimelineId, StoredHistory> histories, WalSegmentSize size) {
+        inventory
+                .streamed()
+                .addTo(
+                        wal,
+                        size,
+                        inventory.normalSegments()::contains,
+                        histories.values().stream().map(StoredHistory::history).toList());
     }
 
     /** Adds the segments that only the cluster has which a restore replaces. */

@@ -138,6 +138,7 @@ public final class SpanSearch {
         // The name does not tell a partial segment from a whole one if the segment is stored under pg_tde's encryption.
         // But only the last segment of a timeline can be partial.
         system.asFound().forEach(name -> system.insert(Restorable.segment(name), size));
+        system.addStreamed(histories, size);
         return system.timelines(histories, backups).withAbandoned(system.marks().abandoned());
     }
 
@@ -168,7 +169,7 @@ public final class SpanSearch {
                 .orElseThrow();
         Instant stopped = last.stop().time();
         Instant until = Optional.ofNullable(wal.through())
-                .flatMap(this::archived)
+                .flatMap(through -> archived(through, size))
                 .filter(stopped::isBefore)
                 .orElse(stopped);
         WalSegmentName next = path.segmentAt(wal.end(size), size);
@@ -184,8 +185,9 @@ public final class SpanSearch {
         return system.inventory().damage().findings().size();
     }
 
-    private Optional<Instant> archived(WalSegmentName segment) {
+    private Optional<Instant> archived(WalSegmentName segment, WalSegmentSize size) {
         return awaitOptional(new StoredSegments(source.objects(), system.system())
+                .withStreamed(size)
                 .find(segment)
                 .map(form -> form.name().objectName())
                 .flatMap(name -> catalog.completeUntil(name).switchIfEmpty(catalog.written(name)))

@@ -221,7 +221,7 @@ public final class TargetChoice {
             if (backup.isPresent()
                     && timelines
                             .reach(path, backup.get().redo())
-                            .end(timelines.size())
+                            .lastPosition(timelines.size())
                             .isAfter(lsn)) {
                 holding.putIfAbsent(path.timelineAt(lsn), path);
             }
@@ -252,7 +252,7 @@ public final class TargetChoice {
             return Lsn.INVALID;
         }
         WalReach wal = timelines.reach(path, backup.redo());
-        return wal.gaps().isEmpty() && wal.end(timelines.size()).equals(backup.archivedUntil())
+        return wal.gaps().isEmpty() && wal.endsInOwnSegmentOf(backup)
                 ? backup.stop().lsn()
                 : Lsn.INVALID;
     }

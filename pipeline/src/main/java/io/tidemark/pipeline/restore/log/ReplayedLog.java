@@ -50,8 +50,9 @@ public final class ReplayedLog {
 
     public ReplayedLog(
             RestoreSource source, Restorable held, WalSegmentSize size, TimelinePath path, WalBranch branch) {
-        this.stored =
-                new StoredSegments(source.objects(), held.system(), segment -> branch.objectOf(held.system(), segment));
+        this.stored = new StoredSegments(
+                        source.objects(), held.system(), segment -> branch.objectOf(held.system(), segment))
+                .withStreamed(size);
         this.unarchived = held.unarchived();
         this.size = size;
         this.path = path;

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.log.LogInspector;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import java.io.IOException;
@@ -148,9 +149,10 @@ public final class ReplayedSettings {
         return stored.find(segment)
                 .doOnNext(form -> note(form.facts()))
                 .flatMap(form -> Mono.justOrEmpty(ParameterChanges.of(form.facts()))
-                        .switchIfEmpty(Mono.defer(() -> form.isEncrypted() || read.getAndIncrement() < MOST_READ
-                                ? read(segment)
-                                : Mono.empty())))
+                        .switchIfEmpty(Mono.defer(
+                                () -> form.isEncrypted() || form.isStreamed() || read.getAndIncrement() < MOST_READ
+                                        ? read(segment, form)
+                                        : Mono.empty())))
                 .onErrorResume(ReplayedSettings::isSkipped, why -> Mono.empty())
                 .switchIfEmpty(Mono.fromSupplier(() -> {
                     unknown.incrementAndGet();
@@ -176,7 +178,10 @@ public final class ReplayedSettings {
         if (KeyChanges.firstRecord(facts).isPresent()) {
             tde.set(true);
         }
-        LogFacts log = LogFactsField.of(facts).orElse(LogFacts.NONE);
+        note(LogFactsField.of(facts).orElse(LogFacts.NONE));
+    }
+
+    private void note(LogFacts log) {
         for (LogFacts.TablespaceChange change : log.tablespaceChanges()) {
             String location = change.location();
             if (location != null && isReplayed(change.lsn())) {
@@ -189,14 +194,24 @@ public final class ReplayedSettings {
                         damage.accumulateAndGet(lsn, (one, other) -> one == null || other.isBefore(one) ? other : one));
     }
 
-    private Mono<StandbySettings> read(WalSegmentName segment) {
-        CheckWal check = new CheckWal(new SegmentCheck(
+    private Mono<StandbySettings> read(WalSegmentName segment, StoredSegments.Form form) {
+        LogInspector inspector = new LogInspector();
+        CheckWal check = new CheckWal(SegmentCheck.ofServer(
                 segment,
-                SegmentCheck.Extent.WHOLE,
+                form.extent(),
                 draft.system().system().value(),
-                TimelineHistory.assumed(segment.timeline())));
+                TimelineHistory.assumed(segment.timeline()),
+                0,
+                inspector));
         return Buffers.drained(check.apply(stored.content(segment, size)))
                 .then(check.report())
+                .doOnNext(report -> {
+                    if (form.isStreamed()) {
+                        // Nobody has inspected streamed WAL when it was stored.
+                        tde.compareAndSet(false, report.tdeFrom() != null);
+                        note(inspector.facts(report.badRecords()));
+                    }
+                })
                 .flatMap(report -> Mono.justOrEmpty(ParameterChanges.of(report)));
     }
 

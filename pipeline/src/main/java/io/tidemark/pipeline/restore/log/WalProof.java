@@ -48,8 +48,8 @@ public final class WalProof {
      * checkpoint.
      */
     public Lsn end() {
-        Lsn archived = wal.end(size);
-        return (isStopped() || endsInOwnSegment())
+        Lsn archived = wal.lastPosition(size);
+        return (isStopped() || wal.endsInOwnSegmentOf(backup))
                         && archived.isBefore(backup.stop().lsn())
                 ? backup.stop().lsn()
                 : archived;
@@ -80,14 +80,14 @@ public final class WalProof {
     }
 
     private String neededByBackup() {
-        WalSegmentName first = WalSegmentName.of(backup.timeline(), wal.end(size), size);
+        WalSegmentName first = WalSegmentName.of(backup.timeline(), wal.lastPosition(size), size);
         WalSegmentName last =
                 WalSegmentName.of(backup.timeline(), backup.stop().lsn().plus(-1), size);
         return new WalReach.Gap(first, last).toString();
     }
 
     private boolean gapsMatter(LastTransaction.@Nullable End last) {
-        if ((isStopped() && wal.through() == null) || endsInOwnSegment()) {
+        if ((isStopped() && wal.through() == null) || wal.endsInOwnSegmentOf(backup)) {
             // The first segment is missing, and later ones are there. archive-get then reports an error, and recovery
             // cannot begin.
             return true;
@@ -174,6 +174,19 @@ public final class WalProof {
         }
     }
 
+    /** PostgreSQL reaches a position only with a record that begins there or later, and streamed WAL may end before that record. */
+    public void requireRecordAtTarget(RecoveryStop stop) {
+        if (wal.streamedEnd() != null
+                && request.target() instanceof RecoveryTarget.Position target
+                && stop.position().isEmpty()
+                && !target.lsn().isBefore(wal.end(size).plus(-size.bytes()))) {
+            throw new RefusedForSafety(
+                    "the target is not reached: the streamed WAL ends at " + end() + ", and has no record from LSN "
+                            + target.lsn() + " on",
+                    "--latest restores all that there is");
+        }
+    }
+
     /** Returns why the target is not reached. Empty if it is. */
     private String whyNotReached(@Nullable Instant completeUntil) {
         String none = "no WAL was archived after backup " + backup.label();
@@ -186,7 +199,7 @@ public final class WalProof {
             case TIME -> {
                 Instant time = ((RecoveryTarget.Time) request.target()).time();
                 // A standby may lag, so the time at which its backup ended does not say which commits its WAL has.
-                if (completeUntil == null || endsInOwnSegment()) {
+                if (completeUntil == null || wal.endsInOwnSegmentOf(backup)) {
                     yield none;
                 }
                 yield time.isAfter(completeUntil)
@@ -209,11 +222,6 @@ public final class WalProof {
         return "another server was promoted from there: follow it with " + options
                 + ", or restore all that the old one had: --latest --timeline "
                 + path.timeline().number();
-    }
-
-    /** Returns whether the archive reaches the last segment of a standby's backup, and only the backup has that segment. */
-    private boolean endsInOwnSegment() {
-        return backup.ownWal() != null && wal.end(size).equals(backup.archivedUntil());
     }
 
     private boolean isStopped() {

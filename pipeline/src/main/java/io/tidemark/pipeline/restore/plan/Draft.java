@@ -171,8 +171,22 @@ public record Draft(
         return choice.path().legs().stream()
                 .filter(leg -> leg.timeline().compareTo(at) >= 0
                         && leg.timeline().compareTo(missing.timeline()) < 0
-                        && system.wal().contains(missing.withTimeline(leg.timeline())))
+                        && system.wal().contains(missing.withTimeline(leg.timeline()))
+                        && system.wal()
+                                .unfinishedEnd(missing.withTimeline(leg.timeline()))
+                                .isEmpty())
                 .reduce((older, newer) -> newer)
                 .flatMap(leg -> Optional.ofNullable(leg.end()));
+    }
+
+    /** Returns {@link #archivedThrough}, without a last segment of which only the beginning was streamed. */
+    public @Nullable WalSegmentName completeThrough() {
+        WalSegmentName through = archivedThrough();
+        if (through == null || system.wal().unfinishedEnd(through).isEmpty()) {
+            return through;
+        }
+        return through.equals(wal.first())
+                ? null
+                : path().segmentAt(through.start(segmentSize()).plus(-1), segmentSize());
     }
 }

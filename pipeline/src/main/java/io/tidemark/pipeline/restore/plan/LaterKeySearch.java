@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.restore.RestoreRequest;
@@ -14,8 +16,11 @@ import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
+import io.tidemark.sinks.ObjectMissing;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Finds out what happened to pg_tde between the backup and the target: in the WAL, in later captures, and in the old cluster. */
@@ -91,9 +96,27 @@ final class LaterKeySearch {
             return Mono.just(TdeFiles.none());
         }
         return Mono.justOrEmpty(unarchived.keyFilesOf(segment))
-                .switchIfEmpty(stored.find(segment).flatMap(form -> captures.filesAt(form.facts())))
+                .switchIfEmpty(stored.find(segment)
+                        .flatMap(form ->
+                                form.isStreamed() ? atStreamed(segment, form.facts()) : captures.filesAt(form.facts())))
                 .map(files -> files.within(TdeFiles.Scope.WAL))
                 .onErrorComplete(Unreadable::isAboutOneObject)
                 .defaultIfEmpty(TdeFiles.none());
+    }
+
+    /** The receiver cannot see key files. The last capture before a piece counts, of the node that has archived the last segment before it. */
+    private Mono<TdeFiles> atStreamed(WalSegmentName segment, Facts piece) {
+        return Flux.fromStream(() -> Stream.iterate(
+                        segment.start(size),
+                        draft.wal().first().start(size)::isBefore,
+                        start -> start.plus(-size.bytes())))
+                .transform(inTurn(
+                        start -> stored.find(draft.path().segmentAt(start.plus(-1), size))
+                                .onErrorComplete(ObjectMissing.class),
+                        1))
+                .filter(form -> !form.isStreamed())
+                .next()
+                .flatMap(archived -> Mono.justOrEmpty(archived.facts().text("node")))
+                .flatMap(node -> captures.filesAt(piece.with("node", node)));
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -135,7 +136,7 @@ public final class RestorePlanner {
         return places.isEmpty() ? Optional.empty() : TransactionPlace.only(places);
     }
 
-    /** Adds the segments and timelines that only the cluster has which the restore replaces. */
+    /** Adds the segments and timelines that only the cluster has which the restore replaces, and then the streamed WAL. */
     private StoredCluster withOldWal(StoredCluster cluster) {
         Header newest = cluster.backups().get(cluster.backups().size() - 1);
         UnarchivedWal found =
@@ -143,6 +144,7 @@ public final class RestorePlanner {
         cluster.system().add(found, cluster.segmentSize());
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.putAll(found.timelines());
+        cluster.system().addStreamed(all, cluster.segmentSize());
         return cluster.withHistories(all);
     }
 
@@ -319,6 +321,7 @@ public final class RestorePlanner {
         asFound.requireOpen(closed);
         StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
+        proof.requireRecordAtTarget(found.getT2());
         Instant lastCommit = found.getT1().map(LastTransaction.End::time).orElse(null);
         return new Draft(
                 source,
@@ -356,7 +359,12 @@ public final class RestorePlanner {
     private @Nullable Instant endOfLastSegment(StoredCluster cluster, WalBranch branch, WalAsFound asFound) {
         WalSegmentName through = branch.wal().through();
         Optional<Instant> unarchived = cluster.system().unarchived().lastWrite(through);
-        if (through == null || unarchived.isPresent() || request.target().kind() != RecoveryTarget.Kind.TIME) {
+        if (through == null
+                || unarchived.isPresent()
+                || request.target().kind() != RecoveryTarget.Kind.TIME
+                || asFound.objectOf(through).isEmpty()
+                        && !branch.objects().containsKey(through)
+                        && !cluster.system().inventory().normalSegments().contains(through)) {
             return unarchived.orElse(null);
         }
         return awaitOptional(catalog.completeUntil(asFound.objectOf(through)
@@ -369,9 +377,17 @@ public final class RestorePlanner {
         SystemIdentifier system = cluster.system().system();
         WalSegmentName through =
                 cluster.system().unarchived().archivedThrough(branch.wal(), path, cluster.segmentSize());
-        return branch.archived() != null || through == null
-                ? branch.archived()
-                : await(catalog.written(
-                        asFound.objectOf(through).orElseGet(() -> ObjectNames.segment(system, through))));
+        if (branch.archived() != null || through == null) {
+            return branch.archived();
+        }
+        return await(Mono.justOrEmpty(asFound.objectOf(through))
+                .switchIfEmpty(
+                        cluster.system().inventory().normalSegments().contains(through)
+                                ? Mono.just(ObjectNames.segment(system, through))
+                                : new StoredSegments(source.objects(), system)
+                                        .withStreamed(cluster.segmentSize())
+                                        .find(through)
+                                        .map(form -> form.name().objectName()))
+                .flatMap(catalog::written));
     }
 }

@@ -130,8 +130,15 @@ final class ServerPlan {
 
     /** Adds the settings that lead recovery to the target. */
     private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
+        // A standby gets the last WAL from its primary.
+        Lsn streamed = request.standby() == null ? draft.wal().streamedEnd() : null;
         String command = restoreCommand.text(
-                repositories, draft.archivedThrough(), draft.branch().chosen());
+                repositories, draft.completeThrough(), streamed, draft.branch().chosen());
+        if (streamed != null
+                && draft.replayEnd()
+                        .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
+            notes.add("the last WAL, up to " + streamed + ", comes from the pieces that tidemark receive has streamed");
+        }
         if (request.standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.standby(), draft);
             settings.addAll(standby.settings(request, command));
@@ -166,8 +173,11 @@ final class ServerPlan {
      */
     private boolean isEndOfOwnWal() {
         Lsn last = draft.backup().lastRecord();
+        Lsn streamed = draft.wal().streamedEnd();
         return request.target().kind() == RecoveryTarget.Kind.IMMEDIATE
-                && draft.wal().through() == null
+                && (draft.wal().through() == null
+                        || streamed != null
+                                && streamed.distanceFrom(draft.backup().stop().lsn()) < Long.BYTES)
                 && (last == null || last.equals(draft.backup().redo()));
     }
 

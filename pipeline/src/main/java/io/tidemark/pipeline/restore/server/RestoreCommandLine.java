@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.host.ShellWord;
@@ -34,9 +35,11 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
      * @param repositories the repositories that have the WAL of the plan. Only these are asked
      * @param through the last segment of the plan. archive-get reports an error if one before it is missing. Null if recovery
      *     needs no WAL from a repository
+     * @param streamed where the streamed WAL behind that segment ends; null if there is none
      * @param branch the chosen branch of the WAL. Its description lies in the data directory
      */
-    public String text(List<String> repositories, @Nullable WalSegmentName through, ChosenBranch branch) {
+    public String text(
+            List<String> repositories, @Nullable WalSegmentName through, @Nullable Lsn streamed, ChosenBranch branch) {
         List<String> words = new ArrayList<>();
         words.add(launcher.toString());
         words.addAll(configuration.get());
@@ -48,6 +51,10 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
         if (through != null) {
             words.add("--through");
             words.add(through.toString());
+        }
+        if (streamed != null) {
+            words.add("--streamed");
+            words.add(streamed.toString());
         }
         if (!branch.isNone()) {
             words.add("--branch");

@@ -111,7 +111,7 @@ public final class KeysOfReplay {
                             KeyChanges.firstRecord(form.facts()).ifPresent(found.records::add);
                             // An encrypted segment has no facts about keys, and neither has one of an early version.
                             return Mono.justOrEmpty(KeyChanges.of(form.facts()))
-                                    .switchIfEmpty(Mono.defer(() -> checked(found, history)));
+                                    .switchIfEmpty(Mono.defer(() -> checked(found, form, history)));
                         })
                         .doOnNext(keys -> keys.changes().forEach(found::add))
                         .filter(keys -> keys.extent() == KeyChanges.Extent.SOME)
@@ -121,9 +121,9 @@ public final class KeysOfReplay {
                 .thenReturn(found);
     }
 
-    private Mono<KeyChanges> checked(OneSegment found, TimelineHistory history) {
-        CheckWal check = new CheckWal(new SegmentCheck(
-                found.segment, SegmentCheck.Extent.WHOLE, stored.system().value(), history));
+    private Mono<KeyChanges> checked(OneSegment found, StoredSegments.Form form, TimelineHistory history) {
+        CheckWal check = new CheckWal(
+                new SegmentCheck(found.segment, form.extent(), stored.system().value(), history));
         return Buffers.drained(check.apply(file(found.segment)))
                 .then(check.report())
                 .doOnNext(report -> Optional.ofNullable(report.tdeFrom()).ifPresent(found.records::add))

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Invocation;
-import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.UsageError;
 import org.junit.jupiter.api.Test;
 
@@ -90,9 +89,14 @@ final class HandParserTest {
     }
 
     @Test
-    void piecesOfStreamedWal_areNotInThisVersion() {
-        assertThatThrownBy(() -> HandParser.archiveGet(new String[] {"archive-get", "--with-pieces", "a", "b"}))
-                .isInstanceOf(NotInThisVersion.class);
+    void endOfStreamedWal_isReadForArchiveGetAlone() {
+        assertThat(((ArchiveGetCommand)
+                                HandParser.archiveGet(new String[] {"archive-get", "--streamed", "0/3000148", "a", "b"})
+                                        .verb())
+                        .streamed)
+                .isEqualTo("0/3000148");
+        assertThatThrownBy(() -> HandParser.archivePush(new String[] {"archive-push", "--streamed", "0/3000148", "a"}))
+                .isInstanceOf(UsageError.class);
     }
 
     @Test

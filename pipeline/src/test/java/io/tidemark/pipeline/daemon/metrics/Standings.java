@@ -58,7 +58,8 @@ final class Standings {
                 18 * GIB,
                 100 * GIB,
                 Lsn.parse("0/9000000"),
-                ArchiverProcess.RUNS);
+                ArchiverProcess.RUNS,
+                Map.of("tidemark", 32L << 20));
         Standing.Cluster cluster = new Standing.Cluster(
                 "main",
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0),
@@ -71,7 +72,8 @@ final class Standings {
                         new Standing.Schedule(NOW.plusSeconds(7200), null, NOW.minusSeconds(79_200), 2, 0, null),
                         NOW.minusSeconds(165_600))),
                 Duration.ofHours(36),
-                repositories);
+                repositories,
+                Standing.Receiver.STREAMING);
         return new Standing(
                 NOW,
                 NOW.minusSeconds(7200),

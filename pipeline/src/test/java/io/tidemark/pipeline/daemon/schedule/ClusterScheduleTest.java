@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.config.ScheduleRules;
@@ -243,7 +244,8 @@ final class ClusterScheduleTest {
                         ZoneOffset.UTC,
                         rules,
                         RetentionRules.NONE,
-                        RehearsalRules.STANDARD),
+                        RehearsalRules.STANDARD,
+                        ReceiveRules.STANDARD),
                 () -> Duration.ZERO,
                 kind -> due -> {
                     begun.add(kind.command());

@@ -23,14 +23,15 @@ final class RestoreCommandLineTest {
                 Path.of("/usr/bin/tidemark"),
                 () -> List.of("--config", "/etc/tidemark/tidemark.yaml", "--cluster", "prod"));
 
-        assertThat(line.text(List.of("local", "paris"), THROUGH, ChosenBranch.none()))
+        assertThat(line.text(List.of("local", "paris"), THROUGH, null, ChosenBranch.none()))
                 .isEqualTo("/usr/bin/tidemark --config /etc/tidemark/tidemark.yaml --cluster prod archive-get"
                         + " --repository local --repository paris --through 000000010000000000000017 %f \"%p\"");
     }
 
     @Test
     void text_withoutArchivedWal_hasNoThrough() {
-        assertThat(new RestoreCommandLine(Path.of("/t"), List::of).text(List.of("local"), null, ChosenBranch.none()))
+        assertThat(new RestoreCommandLine(Path.of("/t"), List::of)
+                        .text(List.of("local"), null, null, ChosenBranch.none()))
                 .isEqualTo("/t archive-get --repository local %f \"%p\"");
     }
 
@@ -54,7 +55,7 @@ final class RestoreCommandLineTest {
                 "d=%%f");
         RestoreCommandLine line = new RestoreCommandLine(Path.of("/bin/p r%i'nt"), () -> odd);
 
-        List<String> words = shellWords(postgres(line.text(List.of("local"), THROUGH, ChosenBranch.none())));
+        List<String> words = shellWords(postgres(line.text(List.of("local"), THROUGH, null, ChosenBranch.none())));
 
         List<String> expected = new ArrayList<>(List.of("/bin/p r%i'nt"));
         expected.addAll(odd);

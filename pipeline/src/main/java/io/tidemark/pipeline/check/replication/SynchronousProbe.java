@@ -1,0 +1,137 @@
+package io.tidemark.pipeline.check.replication;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.Mode;
+import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.check.server.ServerAccess;
+import io.tidemark.pipeline.check.store.CheckedRepository;
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.SynchronousStandbys;
+import java.util.List;
+import java.util.Optional;
+import reactor.core.publisher.Mono;
+
+/**
+ * Proves that commits wait for a synchronous receiver: the settings demand it, and a commit is in every required repository as
+ * soon as it has returned.
+ */
+public record SynchronousProbe(
+        ServerAccess access, Mono<ServerState> server, String slot, List<CheckedRepository> repositories, Mode mode)
+        implements Probe {
+    public static final String NAME = "synchronous";
+
+    /** This commits a record of WAL, changes no table, and needs no privilege. */
+    private static final String COMMIT = "SELECT pg_catalog.pg_logical_emit_message(true, 'tidemark', 'check') AS lsn";
+
+    private static final String EXCEPTIONS = """
+            SELECT coalesce((SELECT 'role ' || rolname FROM pg_catalog.pg_roles WHERE oid = setrole),
+                            (SELECT 'database ' || datname FROM pg_catalog.pg_database WHERE oid = setdatabase), 'all roles') AS who
+            FROM pg_catalog.pg_db_role_setting, unnest(setconfig) AS setting
+            WHERE setting ~* '^synchronous_commit=(off|local|false|no|0)$' ORDER BY 1 LIMIT 10""";
+
+    @Override
+    public void examine(ProbeReport report) {
+        report.withServer(server, state -> {
+            if (state.isStandby()) {
+                report.skip("a standby has no commits of its own", "run check on the primary");
+            } else {
+                objection(state, slot)
+                        .ifPresentOrElse(
+                                report::add,
+                                () -> access.with(SessionMode.SQL, connection -> prove(report, state, connection)));
+            }
+        });
+    }
+
+    static Optional<Finding> objection(ServerState state, String slot) {
+        String names = state.setting("synchronous_standby_names").orElse("");
+        String level = state.setting("synchronous_commit").orElse("on");
+        if (!SynchronousStandbys.parse(names).demands(slot)) {
+            return Optional.of(Finding.failed(
+                    NAME,
+                    FailureKind.POSTGRES,
+                    "commits need not wait for the receiver: synchronous_standby_names is '" + names + "'",
+                    "ALTER SYSTEM SET synchronous_standby_names = '\"" + slot
+                            + "\"'; SELECT pg_reload_conf(); with a synchronous standby too: 'FIRST 2 (STANDBY, \""
+                            + slot + "\")'"));
+        }
+        return level.equals("off") || level.equals("local")
+                ? Optional.of(Finding.failed(
+                        NAME,
+                        FailureKind.POSTGRES,
+                        "commits do not wait for the receiver: synchronous_commit is " + level,
+                        "ALTER SYSTEM SET synchronous_commit = on; SELECT pg_reload_conf();"))
+                : Optional.empty();
+    }
+
+    private void prove(ProbeReport report, ServerState state, PostgresConnection connection) {
+        if (SlotProbe.slots(connection).stream().noneMatch(one -> one.name().equals(slot) && one.isActive())) {
+            report.fail(
+                    FailureKind.POSTGRES,
+                    "all commits hang: they wait for the receiver \"" + slot + "\", which is not connected",
+                    "start tidemark receive --synchronous. To go on without it: ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_reload_conf();");
+            return;
+        }
+        await(connection.query(EXCEPTIONS))
+                .rows()
+                .forEach(row -> report.warn(
+                        "commits of " + row.text("who")
+                                + " do not wait for the receiver, because of their own synchronous_commit",
+                        "reset that setting with ALTER ROLE or ALTER DATABASE, unless these commits may be lost"));
+        if (mode == Mode.DRY_RUN) {
+            report.skip("would commit a message to the WAL, and look for it in every required repository");
+            return;
+        }
+        SystemIdentifier system = new SystemIdentifier(requireNonNull(state.systemIdentifier()));
+        WalSegmentSize size =
+                new WalSegmentSize((int) state.number("wal_segment_size").orElse(WalSegmentSize.DEFAULT.bytes()));
+        for (CheckedRepository checked : repositories) {
+            if (checked.requirement() == Requirement.REQUIRED) {
+                checked.examine(
+                        report,
+                        (weighing, repository) -> commit(
+                                weighing,
+                                connection,
+                                new StreamedSegments(repository.objects(), system),
+                                size,
+                                checked));
+            }
+        }
+    }
+
+    private static void commit(
+            ProbeReport report,
+            PostgresConnection connection,
+            StreamedSegments streamed,
+            WalSegmentSize size,
+            CheckedRepository repository) {
+        Lsn message = Lsn.parse(
+                String.valueOf(await(connection.query(COMMIT)).single().text("lsn")));
+        // The commit record follows the message.
+        WalSegmentName segment = WalSegmentName.parse(String.valueOf(
+                await(connection.query("SELECT pg_catalog.pg_walfile_name('" + message.plus(1) + "') AS file"))
+                        .single()
+                        .text("file")));
+        if (await(streamed.cover(segment, size)).end().isAfter(message) || await(streamed.isArchived(segment))) {
+            report.ok("a commit has returned only after " + repository + " had it");
+        } else {
+            report.fail(
+                    FailureKind.POSTGRES,
+                    "a commit at " + message + " has returned, but " + repository + " does not have it",
+                    "does another program connect under the receiver's name, or does the receiver have other repositories?");
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Probes of replication slots, and of the receiver that streams WAL through one.
+ * Start with {@link io.tidemark.pipeline.check.replication.SlotProbe}.
+ * Source: docs/receive.md.
+ */
+@NullMarked
+package io.tidemark.pipeline.check.replication;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.tidemark.pipeline.daemon.service;
+
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.ReceiveRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.ReceiveOperation;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.receive.Receiver;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+
+/** Streams the WAL of the clusters that have {@code receive.in-daemon}, under one configuration. */
+public final class Receivers {
+    private static final EventKind FAILED =
+            new EventKind("TM-RCV-010", Severity.ERROR, "the receiver has failed, and is started again");
+    private static final EventKind ENDED =
+            new EventKind("TM-RCV-011", Severity.INFO, "the receiver has ended; its replication slot stays");
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+
+    private Receivers() {}
+
+    /** Starts the receivers. Disposing of the result ends them. */
+    public static Disposable start(CommandContext context) {
+        return Disposables.composite(context.configuration().clusters().values().stream()
+                .filter(cluster -> cluster.receive().runner() == ReceiveRules.Runner.SERVICE)
+                .map(cluster -> start(context, cluster))
+                .toList());
+    }
+
+    private static Disposable start(CommandContext context, ClusterSettings cluster) {
+        EventLog events = context.events().ofCluster(cluster.name());
+        return sequential(Executors.callable(() ->
+                        new ReceiveOperation(context, cluster, cluster.receive()).run(Receiver.Refusal.IS_REPORTED)))
+                .doOnError(failure -> events.report(
+                        Event.of(FAILED).with("cluster", cluster.name()).because(failure)))
+                .onErrorComplete()
+                .then(Mono.delay(PAUSE, context.files()))
+                .repeat()
+                .doOnCancel(() -> events.report(Event.of(ENDED).with("cluster", cluster.name())))
+                .subscribe();
+    }
+}

@@ -1,0 +1,43 @@
+package io.tidemark.pipeline.engine.operation;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.config.ReceiveRules;
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.receive.Receiver;
+import io.tidemark.pipeline.stage.Compress;
+import java.util.List;
+import reactor.core.publisher.Mono;
+
+/** Streams the WAL of one cluster into its required repositories, for the command and for the daemon. */
+public record ReceiveOperation(CommandContext context, ClusterSettings cluster, ReceiveRules rules) {
+    /** Runs until its thread is interrupted, or fails as {@link Receiver.Refusal} says. */
+    public void run(Receiver.Refusal refusal) {
+        List<Mono<Repository>> required = context.configuration().repositories(List.of()).stream()
+                .filter(repository -> repository.requirement() == Requirement.REQUIRED)
+                .map(repository -> Mono.defer(() -> context.open(cluster, repository)))
+                .toList();
+        if (required.isEmpty()) {
+            throw new UsageError(
+                    "no repository is required, so streamed WAL would be stored nowhere",
+                    "set repository.<name>.required: true");
+        }
+        Receiver.Tools tools = new Receiver.Tools(
+                context.clock(),
+                context.files(),
+                new Compress(context.configuration().compression().level(), context.cpu()),
+                "tidemark " + ProductVersion.text(),
+                context.events().ofCluster(cluster.name()));
+        new Receiver(
+                        rules,
+                        () -> context.connection(
+                                rules.connection() == null ? cluster.connection() : rules.connection()),
+                        required,
+                        context.postgres(),
+                        tools)
+                .run(refusal);
+    }
+}

@@ -1,0 +1,54 @@
+package io.tidemark.pipeline.postgres.pgwal;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.ReplicationSlot;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Reads from {@code pg_replslot} how much WAL each replication slot keeps. The server writes these files at each checkpoint, so they
+ * are compared with the last checkpoint. Source: PostgreSQL 15 to 18, ReplicationSlotOnDisk (slot.c).
+ */
+final class SlotFiles {
+    private static final int MAGIC = 0x1051CA1;
+    private static final int RESTART_LSN = 96;
+
+    private SlotFiles() {}
+
+    /** Returns the bytes by the names of the slots, without those that keep no WAL. Blocks. */
+    static SortedMap<String, Long> retainedBytes(Path dataDirectory) {
+        SortedMap<String, Long> retained = new TreeMap<>();
+        try (DirectoryStream<Path> slots = Files.newDirectoryStream(dataDirectory.resolve("pg_replslot"), "[!.]*")) {
+            for (Path slot : slots) {
+                String name = String.valueOf(slot.getFileName());
+                Lsn restart = name.matches(ReplicationSlot.NAME) ? restart(slot.resolve("state")) : Lsn.INVALID;
+                if (restart.isValid()) {
+                    retained.put(
+                            name,
+                            Math.max(
+                                    0,
+                                    PgControl.read(dataDirectory).checkpoint().distanceFrom(restart)));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException | TidemarkException rewrittenOrNewer) {
+            // The next look has the figures again.
+        }
+        return retained;
+    }
+
+    private static Lsn restart(Path file) throws IOException {
+        ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
+        return state.limit() >= RESTART_LSN + Long.BYTES && state.getInt(0) == MAGIC
+                ? new Lsn(state.getLong(RESTART_LSN))
+                : Lsn.INVALID;
+    }
+}

@@ -1,0 +1,161 @@
+package io.tidemark.pipeline.receive;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.PutReceipt;
+import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.wal.SegmentCheck;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Collects the WAL of one timeline in memory, and stores it in pieces, one after the other. So a crash leaves no hole. A piece never
+ * crosses the end of a segment.
+ */
+final class PieceWriter implements AutoCloseable {
+    /** Every so many pieces, one repeats those before it. A restore then reads that one instead of them all. */
+    private static final int GROUP_PIECES = 64;
+
+    /** A group that has reached this size is not worth repeating. */
+    private static final int GROUP_BYTES = 1 << 20;
+
+    private static final int PAGE_BYTES = 8192;
+
+    private final Primary primary;
+    private final Targets targets;
+    private final Receiver.Tools tools;
+    private final TimelineId timeline;
+    private final List<Map.Entry<Lsn, ByteBuffer>> known;
+
+    /** The WAL from {@link #group} to {@link #received}. */
+    private final byte[] memory = new byte[StreamedSegments.MOST_PIECE_BYTES];
+
+    private Lsn group;
+    private int groupPieces;
+    private Lsn stored;
+    private Lsn received;
+
+    PieceWriter(Primary primary, Targets targets, Receiver.Tools tools, StartSearch.Start start) {
+        this.primary = primary;
+        this.targets = targets;
+        this.tools = tools;
+        this.timeline = start.segment().timeline();
+        this.known = new ArrayList<>(start.known());
+        this.group = start.stored();
+        this.stored = start.stored();
+        this.received = start.from();
+    }
+
+    /** Returns the position before which every repository has the WAL. */
+    Lsn stored() {
+        return stored;
+    }
+
+    /** Returns the position after the last byte that was taken. */
+    Lsn received() {
+        return received;
+    }
+
+    boolean hasUnstored() {
+        return received.isAfter(stored);
+    }
+
+    /** Takes the next WAL, and stores what fills the memory or completes a segment. */
+    void take(ByteBuffer wal) {
+        compare(wal);
+        while (wal.hasRemaining()) {
+            Lsn limit = received.isBefore(stored) ? stored : limit();
+            int length = (int) Math.min(wal.remaining(), limit.distanceFrom(received));
+            if (received.isBefore(stored)) {
+                wal.position(wal.position() + length);
+            } else {
+                wal.get(memory, (int) received.distanceFrom(group), length);
+            }
+            received = received.plus(length);
+            if (received.equals(limit)) {
+                store();
+            }
+        }
+    }
+
+    private Lsn limit() {
+        Lsn segmentEnd =
+                group.alignedDown(primary.size().bytes()).plus(primary.size().bytes());
+        return Collections.min(List.of(segmentEnd, group.plus(memory.length).alignedDown(PAGE_BYTES)));
+    }
+
+    /** Each record names the one before it, so a server that has the last stored piece has all earlier WAL too. */
+    private void compare(ByteBuffer wal) {
+        for (Map.Entry<Lsn, ByteBuffer> piece : known) {
+            long ahead = piece.getKey().distanceFrom(received);
+            long length = Math.min(
+                    wal.remaining() - Math.max(0, ahead), piece.getValue().remaining() - Math.max(0, -ahead));
+            if (length > 0
+                    && !wal.slice(wal.position() + (int) Math.max(0, ahead), (int) length)
+                            .equals(piece.getValue().slice((int) Math.max(0, -ahead), (int) length))) {
+                throw primary.setBack("its WAL from " + piece.getKey() + " on differs from what was streamed before");
+            }
+        }
+        known.removeIf(
+                piece -> !received.isBefore(piece.getKey().plus(piece.getValue().remaining())));
+    }
+
+    /** Stores all WAL that was taken, and returns when it is durable. */
+    void store() {
+        if (!hasUnstored()) {
+            return;
+        }
+        groupPieces++;
+        Lsn from = groupPieces == GROUP_PIECES ? group : stored;
+        // An upload that was given up may go on reading, so it gets bytes that never change.
+        ByteBuffer piece = ByteBuffer.wrap(
+                Arrays.copyOfRange(memory, (int) from.distanceFrom(group), (int) received.distanceFrom(group)));
+        requireWal(from, piece);
+        if (targets.put(ObjectNames.streamPiece(primary.system(), timeline, from, received), body(piece)).stream()
+                .anyMatch(PutReceipt.Conflict.class::isInstance)) {
+            throw primary.setBack("its WAL from " + from + " on differs from what was streamed before");
+        }
+        stored = received;
+        if (groupPieces == GROUP_PIECES || stored.distanceFrom(group) >= GROUP_BYTES || stored.equals(limit())) {
+            group = stored;
+            groupPieces = 0;
+        }
+    }
+
+    /** Checks the first page of each segment. A server that sent its WAL still encrypted would fill the repository with noise. */
+    private void requireWal(Lsn from, ByteBuffer piece) {
+        if (!from.equals(from.alignedDown(primary.size().bytes()))) {
+            return;
+        }
+        WalSegmentName segment = WalSegmentName.of(timeline, from, primary.size());
+        if (!SegmentCheck.mayBegin(
+                piece, segment, primary.size(), primary.system().value())) {
+            throw new IntegrityFailed("what " + primary.where() + " has sent for " + segment
+                    + " is not the beginning of that WAL segment");
+        }
+    }
+
+    private SealedBody body(ByteBuffer piece) {
+        return SealedBody.ofBytes(
+                piece,
+                digest -> Facts.of(StreamedSegments.KIND, digest, tools.clock().instant(), tools.tool())
+                        .with("timeline", timeline.number())
+                        .with("segmentSize", primary.size().bytes())
+                        .with("state", primary.state().toString()),
+                tools.compress());
+    }
+
+    @Override
+    public void close() {
+        Arrays.fill(memory, (byte) 0);
+    }
+}

@@ -1,0 +1,33 @@
+package io.tidemark.pipeline.receive;
+
+import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.event.Severity;
+
+/** Events of the receiver of WAL. */
+final class ReceiveEvent {
+    static final EventKind STREAMING = new EventKind("TM-RCV-001", Severity.INFO, "WAL is streamed");
+    static final EventKind INTERRUPTED =
+            new EventKind("TM-RCV-002", Severity.WARN, "no WAL is streamed, and the receiver tries again");
+    static final EventKind NO_PRIMARY = new EventKind(
+            "TM-RCV-003", Severity.INFO, "every host is a standby, so the receiver waits for a promotion");
+    static final EventKind SLOT_CREATED = new EventKind(
+            "TM-RCV-004", Severity.INFO, "the replication slot was created; drop it if you stop streaming for good");
+    static final EventKind SLOT_LOST =
+            new EventKind("TM-RCV-005", Severity.WARN, "the replication slot kept no WAL, so it is created anew");
+    static final EventKind WAL_REMOVED = new EventKind(
+            "TM-RCV-006", Severity.WARN, "the server no longer has a segment that is neither archived nor streamed");
+    static final EventKind NOT_SYNCHRONOUS = new EventKind(
+            "TM-RCV-007",
+            Severity.WARN,
+            "commits do not wait for the receiver: synchronous_standby_names does not demand it");
+    static final EventKind PIECES_STAY = new EventKind(
+            "TM-RCV-008",
+            Severity.INFO,
+            "the receiver may not delete the pieces of archived segments, so expire must do that");
+    static final EventKind SLOW_COMMITS = new EventKind(
+            "TM-RCV-009",
+            Severity.WARN,
+            "synchronous_standby_names includes a receiver that is not synchronous, so commits may wait for its interval");
+
+    private ReceiveEvent() {}
+}

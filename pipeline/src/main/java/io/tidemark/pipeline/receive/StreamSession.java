@@ -1,0 +1,207 @@
+package io.tidemark.pipeline.receive;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitBatches;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.config.ReceiveRules;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.ReplicationSlot;
+import io.tidemark.pipeline.postgres.SynchronousStandbys;
+import io.tidemark.pipeline.postgres.WalStream;
+import io.tidemark.sinks.StoreException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** Streams from one primary until the connection ends, a repository fails, or the server turns out to be stale. One use. */
+final class StreamSession {
+    private static final String WAL_REMOVED = "58P01";
+
+    /** A message has up to 128 KiB. As many wait in memory, and after that the server waits. */
+    private static final int MESSAGES_AHEAD = 64;
+
+    private static final Duration PING_EVERY = Duration.ofSeconds(5);
+    private static final Duration LOOK_FOR_PROMOTION_EVERY = Duration.ofSeconds(10);
+    private static final Duration TIDY_EVERY = Duration.ofMinutes(1);
+
+    private final Primary primary;
+    private final Targets targets;
+    private final ReceiveRules rules;
+    private final Receiver.Tools tools;
+    private final StartSearch search;
+    private boolean hasBegun;
+    private long nextPiece;
+    private long nextPing;
+
+    StreamSession(Primary primary, Targets targets, ReceiveRules rules, Receiver.Tools tools) {
+        this.primary = primary;
+        this.targets = targets;
+        this.rules = rules;
+        this.tools = tools;
+        this.search = new StartSearch(primary, targets);
+        this.nextPiece = nanos();
+        this.nextPing = nextPiece;
+    }
+
+    /** Whether the server has sent WAL, or has said that it has no more. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Ends only by a failure. */
+    void run() {
+        Lsn next = search.firstLacking(slotPosition());
+        warnOfCommits();
+        while (true) {
+            try (PieceWriter writer = new PieceWriter(primary, targets, tools, search.in(next))) {
+                next = search.firstLackingFrom(stream(primary.segmentAt(next).timeline(), writer));
+            }
+        }
+    }
+
+    private Lsn slotPosition() {
+        PostgresConnection connection = primary.connection();
+        Optional<ReplicationSlot> slot = await(connection.readReplicationSlot(rules.slot()));
+        if (slot.map(ReplicationSlot::restart).isEmpty()) {
+            if (slot.isPresent()) {
+                awaitDone(connection.dropReplicationSlot(rules.slot()));
+            }
+            awaitDone(connection.createReplicationSlot(rules.slot()));
+            tools.events().report(event(slot.isPresent() ? ReceiveEvent.SLOT_LOST : ReceiveEvent.SLOT_CREATED));
+            slot = await(connection.readReplicationSlot(rules.slot()));
+        }
+        return slot.map(ReplicationSlot::restart)
+                .filter(primary.flushed()::isAfter)
+                .orElse(primary.flushed());
+    }
+
+    private void warnOfCommits() {
+        SynchronousStandbys standbys =
+                SynchronousStandbys.parse(await(primary.connection().show("synchronous_standby_names")));
+        if (rules.commits() == ReceiveRules.Commits.WAIT
+                ? !standbys.demands(rules.slot())
+                : standbys.includes(rules.slot())) {
+            tools.events()
+                    .report(event(
+                            rules.commits() == ReceiveRules.Commits.WAIT
+                                    ? ReceiveEvent.NOT_SYNCHRONOUS
+                                    : ReceiveEvent.SLOW_COMMITS));
+        }
+    }
+
+    /** Streams one timeline, and returns the start of the segment to go on with. */
+    private Lsn stream(TimelineId timeline, PieceWriter writer) {
+        int segmentBytes = primary.size().bytes();
+        // The segment in which the server has left the timeline is streamed as a part of the next timeline.
+        Lsn end = primary.history()
+                .endOf(timeline)
+                .map(left -> left.alignedDown(segmentBytes))
+                .orElse(null);
+        WalStream stream = primary.connection().stream(rules.slot(), timeline, writer.received());
+        try {
+            awaitBatches(
+                    stream.messages().takeUntilOther(watch()),
+                    MESSAGES_AHEAD,
+                    () -> untilDue(writer),
+                    messages -> take(messages, end, stream, writer));
+        } catch (PostgresFailed ended) {
+            // These may be the last commits of a server that is lost.
+            writer.store();
+            Lsn segment = writer.stored().alignedDown(segmentBytes);
+            if (ended.sqlState().filter(WAL_REMOVED::equals).isEmpty()
+                    || !segment.isBefore(primary.flushed().alignedDown(segmentBytes))) {
+                throw ended;
+            }
+            tools.events().report(event(ReceiveEvent.WAL_REMOVED).with("segment", primary.segmentAt(segment)));
+            return segment.plus(segmentBytes);
+        }
+        if (end == null || writer.stored().isBefore(end)) {
+            throw new PostgresFailed(primary.where() + " has ended the stream at " + writer.received());
+        }
+        return end;
+    }
+
+    /** Returns how long the server may be waited for. */
+    private Duration untilDue(PieceWriter writer) {
+        long now = nanos();
+        return Duration.ofNanos(Math.min(nextPing - now, writer.hasUnstored() ? nextPiece - now : Long.MAX_VALUE));
+    }
+
+    private void take(List<WalStream.Message> messages, @Nullable Lsn end, WalStream stream, PieceWriter writer) {
+        Lsn before = writer.stored();
+        boolean isAsked = false;
+        for (WalStream.Message message : messages) {
+            ByteBuffer wal = message.wal();
+            writer.take(
+                    end == null ? wal : wal.limit((int) Math.min(wal.limit(), end.distanceFrom(writer.received()))));
+            isAsked |= message.wantsReply();
+        }
+        long now = nanos();
+        if (writer.hasUnstored() && (rules.commits() == ReceiveRules.Commits.WAIT || isAsked || now - nextPiece >= 0)) {
+            nextPiece = now + rules.interval().toNanos();
+            writer.store();
+        }
+        confirm(stream, writer, isAsked || writer.stored().isAfter(before));
+    }
+
+    /** Nothing is confirmed before the server has shown that the stored pieces are its own WAL. */
+    private void confirm(WalStream stream, PieceWriter writer, boolean isWanted) {
+        boolean isCompared = !writer.received().isBefore(writer.stored());
+        Lsn durable = isCompared ? writer.stored() : Lsn.INVALID;
+        if (nanos() - nextPing >= 0) {
+            nextPing = nanos() + PING_EVERY.toNanos();
+            stream.ping(durable, tools.clock().instant());
+        } else if (isWanted || isCompared && !hasBegun) {
+            stream.report(durable, tools.clock().instant());
+        }
+        if (isCompared && stream.isCopying() && !hasBegun) {
+            hasBegun = true;
+            tools.events()
+                    .report(event(ReceiveEvent.STREAMING)
+                            .with("timeline", primary.history().timeline().number())
+                            .with("from", writer.stored()));
+        }
+    }
+
+    /** Fails when the repositories know of a promotion, and tidies them meanwhile. If a store fails here, the next piece shows that too. */
+    private Mono<Void> watch() {
+        return Mono.when(
+                repeated(
+                        LOOK_FOR_PROMOTION_EVERY,
+                        () -> targets.requireNewest(
+                                primary.system(), primary.history().timeline(), primary.where())),
+                repeated(TIDY_EVERY, () -> targets.tidy(primary.system(), primary.size(), tools.events())));
+    }
+
+    private Mono<Void> repeated(Duration pause, Runnable work) {
+        return Mono.delay(pause, tools.timer())
+                .then(sequential(Executors.callable(work)))
+                .onErrorComplete(why -> why instanceof StoreException
+                        || why instanceof TidemarkException && !(why instanceof RefusedForSafety))
+                .repeat()
+                .then();
+    }
+
+    /** This clock is never set. */
+    private long nanos() {
+        return tools.timer().now(TimeUnit.NANOSECONDS);
+    }
+
+    private Event event(EventKind kind) {
+        return Event.of(kind).with("server", primary.where()).with("slot", rules.slot());
+    }
+}

@@ -1,0 +1,133 @@
+package io.tidemark.pipeline.receive;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.within;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.PutReceipt;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.DeadlinePassed;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.StoredObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The required repositories of a cluster, opened for one stream. Each must have a piece before the server hears of it. */
+final class Targets implements AutoCloseable {
+    /** A store that takes longer is given up, so that a server which shuts down need not wait for it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final int DELETIONS_AT_ONCE = 4;
+
+    private final List<Repository> repositories = new ArrayList<>();
+    private final Set<String> mayNotDelete = ConcurrentHashMap.newKeySet();
+
+    private Targets() {}
+
+    static Targets open(List<Mono<Repository>> openings) {
+        Targets targets = new Targets();
+        boolean opened = false;
+        try {
+            openings.forEach(opening -> targets.repositories.add(await(opening)));
+            opened = true;
+            return targets;
+        } finally {
+            if (!opened) {
+                targets.close();
+            }
+        }
+    }
+
+    List<Repository> all() {
+        return repositories;
+    }
+
+    /** Stores an object in all repositories at the same time, and returns the receipts when it is durable in each. */
+    List<PutReceipt> put(ObjectName name, SealedBody body) {
+        List<PutReceipt> receipts = within(
+                PATIENCE,
+                () -> awaitList(Flux.fromIterable(repositories)
+                        .flatMap(repository -> repository.objects().putOrBeside(name, body), repositories.size())),
+                () -> {
+                    throw new DeadlinePassed(name + " was not stored within " + PATIENCE.toSeconds() + " s");
+                });
+        for (PutReceipt receipt : receipts) {
+            if (receipt instanceof PutReceipt.Foreign foreign) {
+                throw new IntegrityFailed(
+                        name + " cannot be stored, because corrupt objects have its names: " + foreign.why());
+            }
+        }
+        return receipts;
+    }
+
+    /** Fails if a server on this timeline is not the cluster's primary any more, by what the repositories know. */
+    void requireNewest(SystemIdentifier system, TimelineId timeline, String where) {
+        TimelineMarks marks = TimelineMarks.NONE;
+        NavigableSet<TimelineId> later = new TreeSet<>();
+        for (Repository repository : repositories) {
+            later.addAll(awaitList(StoredHistory.timelinesAfter(repository.objects(), system, timeline)));
+            // An identity that only archives may not read the marks. Then no timeline counts as abandoned.
+            marks = marks.and(await(TimelineMarks.of(repository.objects(), system)
+                    .onErrorReturn(AccessRefused.class, TimelineMarks.NONE)));
+        }
+        later.removeAll(marks.abandoned());
+        if (marks.abandoned().contains(timeline)) {
+            throw new RefusedForSafety(
+                    where + " is on timeline " + timeline.number() + ", which is abandoned",
+                    "stream from the server that is production");
+        }
+        if (!later.isEmpty()) {
+            throw new RefusedForSafety(
+                    where + " is a stale primary: it is on timeline " + timeline.number()
+                            + ", and the archive has timeline " + later.last().number(),
+                    "stop that server, and add the new primary to the hosts. If the newer timeline was only a trial: tidemark timeline --abandon "
+                            + later.last().number());
+        }
+    }
+
+    /** Deletes the pieces of segments that are archived, and takes up a rotated key. */
+    void tidy(SystemIdentifier system, WalSegmentSize size, EventLog events) {
+        for (Repository repository : repositories) {
+            awaitDone(repository.keyring().refresh());
+            if (mayNotDelete.contains(repository.name())) {
+                continue;
+            }
+            StreamedSegments streamed = new StreamedSegments(repository.objects(), system);
+            try {
+                awaitDone(streamed.objectsOf(size, streamed::isArchived)
+                        .map(StoredObject::name)
+                        .buffer(repository.store().deletedAtOnce())
+                        .flatMap(repository.store()::deleteAll, DELETIONS_AT_ONCE, 1));
+            } catch (AccessRefused | StoreUnsuitable refused) {
+                mayNotDelete.add(repository.name());
+                events.report(Event.of(ReceiveEvent.PIECES_STAY).with("repository", repository.name()));
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        repositories.forEach(Repository::close);
+    }
+}

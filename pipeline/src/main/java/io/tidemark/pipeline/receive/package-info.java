@@ -1,0 +1,10 @@
+/**
+ * Streams WAL from the primary into the required repositories, in small sealed pieces.
+ * Start with {@link io.tidemark.pipeline.receive.Receiver}: it asks the hosts until {@code Primary} accepts one.
+ * {@code StreamSession} streams from there, {@code StartSearch} says where it begins, and {@code PieceWriter} stores the pieces.
+ * Source: docs/receive.md.
+ */
+@NullMarked
+package io.tidemark.pipeline.receive;
+
+import org.jspecify.annotations.NullMarked;
