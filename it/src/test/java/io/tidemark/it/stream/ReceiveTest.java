@@ -128,7 +128,11 @@ final class ReceiveTest {
                 "daemon.metrics=off");
         Ledger.Commit last;
         try (Connection session = primary.connect()) {
-            assertThat(check(primary)).containsPattern("FAIL +synchronous +commits need not wait");
+            WalReceiver.awaitStored(session);
+            assertThat(check(primary))
+                    .containsPattern("FAIL +synchronous +commits need not wait")
+                    .contains("slot \"tidemark\" can fill pg_wal");
+            Cluster.execute(session, "ALTER SYSTEM SET max_slot_wal_keep_size = '10GB'");
             Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
             Cluster.execute(session, "SELECT pg_reload_conf()");
             Cluster.await(
@@ -136,9 +140,8 @@ final class ReceiveTest {
                     "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'",
                     "the receiver is synchronous");
             assertThat(check(primary))
-                    .contains(
-                            "a commit has returned only after repository \"local\" had it",
-                            "slot \"tidemark\" can fill pg_wal");
+                    .contains("a commit has returned only after repository \"local\" had it")
+                    .doesNotContain("can fill pg_wal");
             last = ledger.write(session, 5);
         }
         Cluster.kill(primary);
