@@ -56,7 +56,11 @@ refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*
 # it does not have.
 options=-XX:CompileCommand=quiet
 scale=0.002
-if [ "$verb" = restore ] || [ "$verb" = rehearse ] || [ "$verb" = extract ] || [ "$verb" = patroni ] || [ "$verb" = verify ]; then
+case $verb in
+    backup | scheduled-backup | restore | rehearse | extract | patroni | verify) mostly_native=yes ;;
+    *) mostly_native='' ;;
+esac
+if [ -n "$mostly_native" ]; then
     # The rest of these commands runs mostly in native code. Compiling their Java code too took a fifth of the processor time. So the
     # thresholds are ten times the default, and the scale for the methods above is a tenth.
     options="$options -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000"

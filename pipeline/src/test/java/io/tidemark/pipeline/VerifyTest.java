@@ -13,6 +13,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
+import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -360,8 +361,8 @@ final class VerifyTest {
     @Test
     void runsWithoutTime_comeRound() throws IOException {
         harm(Harm.FLIPPED_BIT, "/00000002000000000000000E$");
-        VerifyOperation.Wish wish =
-                new VerifyOperation.Wish(null, null, Duration.ZERO, Share.WHOLE, VerifyOperation.Repairing.NO);
+        VerifyOperation.Wish wish = new VerifyOperation.Wish(
+                null, null, Duration.ZERO, Share.WHOLE, VerifyOperation.Repairing.NO, VerifyRequest.Digests.SAMPLED);
         int runs = 0;
         VerifyReport report;
 

@@ -66,11 +66,12 @@ public final class SealedObjects {
         this.witness = DamageWitness.NOBODY;
     }
 
-    private SealedObjects(SealedObjects other, EncryptedSegments encryptedSegments, DamageWitness witness) {
+    private SealedObjects(
+            SealedObjects other, SealedReading reading, EncryptedSegments encryptedSegments, DamageWitness witness) {
         this.store = other.store;
         this.keys = other.keys;
         this.cpu = other.cpu;
-        this.reading = other.reading;
+        this.reading = reading;
         this.seconds = other.seconds;
         this.encryptedSegments = encryptedSegments;
         this.witness = witness;
@@ -78,11 +79,19 @@ public final class SealedObjects {
 
     /** Returns the same objects, for which {@link StoredSegments} can also read WAL that pg_tde still encrypts. */
     public SealedObjects with(EncryptedSegments decryption) {
-        return new SealedObjects(this, decryption, witness);
+        return new SealedObjects(this, reading, decryption, witness);
+    }
+
+    /**
+     * Returns the same objects, whose files are read without computing their SHA-256. The encryption still proves that each byte is as it was
+     * stored, and Zstandard's checksums that it expands to what was compressed. Not for files that go to PostgreSQL.
+     */
+    public SealedObjects withoutDigests() {
+        return new SealedObjects(this, reading.withoutDigests(), encryptedSegments, witness);
     }
 
     public SealedObjects witnessedBy(DamageWitness other) {
-        return new SealedObjects(this, encryptedSegments, other);
+        return new SealedObjects(this, reading, encryptedSegments, other);
     }
 
     EncryptedSegments encryptedSegments() {

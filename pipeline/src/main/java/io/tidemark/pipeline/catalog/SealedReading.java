@@ -49,12 +49,24 @@ public final class SealedReading {
     private final String cluster;
     private final Keyring keys;
     private final Scheduler cpu;
+    /** Whether the SHA-256 of a file is computed and compared with its facts. */
+    private final boolean digests;
 
     SealedReading(ObjectStore store, String cluster, Keyring keys, Scheduler cpu) {
+        this(store, cluster, keys, cpu, /* digests= */ true);
+    }
+
+    private SealedReading(ObjectStore store, String cluster, Keyring keys, Scheduler cpu, boolean digests) {
+        this.digests = digests;
         this.store = store;
         this.cluster = cluster;
         this.keys = keys;
         this.cpu = cpu;
+    }
+
+    /** See {@link SealedObjects#withoutDigests}. */
+    SealedReading withoutDigests() {
+        return new SealedReading(store, cluster, keys, cpu, /* digests= */ false);
     }
 
     /** See {@link SealedObjects#file(ObjectName, long, Consumer)}. */
@@ -82,13 +94,19 @@ public final class SealedReading {
             AtomicLong size = new AtomicLong();
             return Buffers.each(
                             withKeys(known -> {
-                                Expand expand = expand(pack, Long.MAX_VALUE).watchedBy(watchers.get());
+                                Expand expand = (digests
+                                                ? expand(pack, Long.MAX_VALUE)
+                                                : new Expand(pack.value(), Long.MAX_VALUE, cpu))
+                                        .watchedBy(watchers.get());
                                 last.set(expand);
                                 return unsealed(pack, known).transform(expand::apply);
                             }),
                             buffer -> size.addAndGet(buffer.readableBytes()))
                     .then(Mono.defer(() -> {
                         Expand expand = requireNonNull(last.get());
+                        if (!digests) {
+                            return expand.facts().map(json -> ofSize(pack, json, size.get()));
+                        }
                         // Only the first packs of format 1 have a digest of their expanded content. They are read once
                         // more for it.
                         return expand.facts()
@@ -101,6 +119,16 @@ public final class SealedReading {
     }
 
     private Flux<ByteBuf> read(ObjectName name, long limitBytes, Consumer<Facts> accept, List<SealingKey> known) {
+        if (!digests) {
+            Expand plain = new Expand(name.value(), limitBytes, cpu);
+            AtomicLong size = new AtomicLong();
+            return unsealed(name, known)
+                    .transform(plain::apply)
+                    .doOnNext(buffer -> size.addAndGet(buffer.readableBytes()))
+                    .concatWith(plain.facts()
+                            .doOnNext(json -> accept.accept(ofSize(name, json, size.get())))
+                            .then(Mono.empty()));
+        }
         Expand expand = expand(name, limitBytes);
         DigestStage digest = new DigestStage();
         return unsealed(name, known)
@@ -114,6 +142,14 @@ public final class SealedReading {
     private Expand expand(ObjectName name, long limitBytes) {
         Expand expand = new Expand(name.value(), limitBytes, cpu);
         return name.value().contains("/pack/") ? expand.digestingFrames() : expand;
+    }
+
+    private static Facts ofSize(ObjectName name, String json, long size) {
+        Facts facts = Facts.parse(name.value(), json);
+        if (facts.size() != size) {
+            throw new IntegrityFailed(name + " holds " + size + " bytes, but its facts say " + facts.size());
+        }
+        return facts;
     }
 
     private static Facts compared(ObjectName name, String json, ContentDigest expanded, Expand expand) {

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.postgres;
 import io.tidemark.crypto.postgres.Lsn;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * PostgreSQL's checksum of a data page: 32 interleaved FNV-1a sums of 32-bit words, combined with the block number. For one
@@ -26,11 +28,13 @@ public final class PageChecksum {
     };
 
     private final int pageBytes;
-    private final int[] sums = new int[SUMS];
+    /** The start values of the sums, then the words of a page. */
+    private final int[] words;
 
     /** @param pageBytes the cluster's block size */
     public PageChecksum(int pageBytes) {
         this.pageBytes = pageBytes;
+        this.words = Arrays.copyOf(OFFSETS, SUMS + pageBytes / Integer.BYTES);
     }
 
     /**
@@ -49,19 +53,20 @@ public final class PageChecksum {
 
     /** Returns the checksum that the page should have, 1 to 65 535. The value in the page itself is ignored. */
     public int of(byte[] page, int offset, long block) {
-        System.arraycopy(OFFSETS, 0, sums, 0, SUMS);
-        for (int row = 0; row < pageBytes / (SUMS * Integer.BYTES); row++) {
-            int at = offset + row * SUMS * Integer.BYTES;
-            for (int i = 0; i < SUMS; i++) {
-                int word = (int) WORDS.get(page, at + i * Integer.BYTES);
-                if (row == 0 && i == CHECKSUM_WORD) {
-                    word &= 0xFFFF0000;
-                }
-                sums[i] = mixed(sums[i], word);
-            }
+        int[] sums = words;
+        int count = sums.length - SUMS;
+        ByteBuffer.wrap(page, offset, pageBytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .asIntBuffer()
+                .get(sums, SUMS, count);
+        sums[SUMS + CHECKSUM_WORD] &= 0xFFFF0000;
+        // Each word becomes its sum up to there. Java turns one long loop over an array into vector instructions, but
+        // not 64 short ones.
+        for (int i = 0; i < sums.length - SUMS; i++) {
+            sums[i + SUMS] = mixed(sums[i], sums[i + SUMS]);
         }
         int sum = 0;
-        for (int i = 0; i < SUMS; i++) {
+        for (int i = count; i < sums.length; i++) {
             sum ^= mixed(mixed(sums[i], 0), 0);
         }
         return Integer.remainderUnsigned(sum ^ (int) block, 65_535) + 1;

@@ -26,6 +26,7 @@ import io.tidemark.pipeline.maintenance.copy.Share;
 import io.tidemark.pipeline.maintenance.verify.Verify;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
 import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
+import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.sinks.ForwardingStore;
@@ -74,7 +75,11 @@ final class VerifiedBackupTest {
     }
 
     private VerifyReport verify(Shelf of, ObjectStore through, Share share) {
-        VerifyRequest request = new VerifyRequest(null, null, null, share, 3, bench.scratch(""));
+        return verify(of, through, share, VerifyRequest.Digests.SAMPLED);
+    }
+
+    private VerifyReport verify(Shelf of, ObjectStore through, Share share, VerifyRequest.Digests digests) {
+        VerifyRequest request = new VerifyRequest(null, null, null, share, 3, bench.scratch(""), digests);
         return new Verify(
                         of.repository(through, bench.cpu()),
                         Shelf.SYSTEM,
@@ -278,5 +283,28 @@ final class VerifiedBackupTest {
         assertThat(damage(verify())).isEmpty();
         assertThat(new Inventory(shelf.objects(), Shelf.SYSTEM).damage().isEmpty())
                 .isTrue();
+    }
+
+    /** Only a fault of the writer makes such an object. */
+    @Test
+    void authenticSegmentWithAWrongSha256_isFoundByADeepRun_andNoOtherRunEndsThatRecord() {
+        bench.run();
+        awaitDone(shelf.objects()
+                .put(
+                        ObjectNames.segment(Shelf.SYSTEM, segment(0)),
+                        SealedBody.ofBytes(
+                                ByteBuffer.wrap(wal(30_000), 0, 1 << 20),
+                                digest -> Facts.of(
+                                        "wal",
+                                        new ContentDigest("0".repeat(64), digest.sizeBytes()),
+                                        BackupBench.NOW,
+                                        "tidemark test"),
+                                shelf.objects().compress(1))));
+
+        assertThat(damage(verify())).isEmpty();
+        assertThat(damage(verify(shelf, store, Share.WHOLE, VerifyRequest.Digests.ALL)))
+                .singleElement()
+                .satisfies(damage -> assertThat(damage.why()).contains("sha256"));
+        assertThat(damage(verify())).hasSize(1);
     }
 }

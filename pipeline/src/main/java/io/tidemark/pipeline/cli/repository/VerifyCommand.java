@@ -14,6 +14,7 @@ import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation.Verified;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.copy.Share;
+import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
 import java.io.PrintStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description =
-                "Reads back everything that the kept backups and the WAL after them need, and checks every byte, every page and every WAL record."
+                "Reads back everything that the kept backups and the WAL after them need, and checks every byte and every WAL record."
                         + " It says which backups and times are lost, and ends with 4 if anything is damaged. The repository remembers the damage, so that"
                         + " check, info, restore, backup and expire know of it.",
         footer = {
@@ -52,6 +53,12 @@ public final class VerifyCommand implements Verb {
                     "Begin no further object after this time, such as 30m or 2h. The next run goes on with the rest.")
     @Nullable
     String maxTime;
+
+    @Option(
+            names = "--deep",
+            description =
+                    "Also compute the digest of every page and the SHA-256 of every object again. Several times slower.")
+    boolean deep;
 
     @Option(names = "--shard", paramLabel = "I/N", description = "Only this one of N shares of the packs and the WAL.")
     @Nullable
@@ -83,7 +90,8 @@ public final class VerifyCommand implements Verb {
                 null,
                 maxTime == null ? null : RepairCommand.time("--max-time", maxTime),
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
-                repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO);
+                repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO,
+                deep ? VerifyRequest.Digests.ALL : VerifyRequest.Digests.SAMPLED);
         List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
         if (repair && context.asOf().isPresent()) {
             throw new UsageError(

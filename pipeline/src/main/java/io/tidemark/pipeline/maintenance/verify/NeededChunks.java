@@ -60,6 +60,9 @@ final class NeededChunks implements AutoCloseable {
     private final SystemIdentifier system;
     private final Scheduler cpu;
     private final NoteFile notes;
+    /** How many pages of each run have their digests compared. */
+    private final int mostPages;
+
     private final List<BackupLabel> backups = new ArrayList<>();
     private final Map<BackupLabel, Integer> pageBytes = new HashMap<>();
     private final Map<Pack, Needed> packs = new LinkedHashMap<>();
@@ -109,7 +112,9 @@ final class NeededChunks implements AutoCloseable {
 
     private record SizedLayout(ChunkReference place, long fileBytes) {}
 
-    NeededChunks(SealedObjects objects, SystemIdentifier system, Path spill, Scheduler cpu) {
+    NeededChunks(
+            SealedObjects objects, SystemIdentifier system, Path spill, VerifyRequest.Digests digests, Scheduler cpu) {
+        this.mostPages = digests == VerifyRequest.Digests.ALL ? Integer.MAX_VALUE : 1;
         this.objects = objects;
         this.system = system;
         this.cpu = cpu;
@@ -238,7 +243,9 @@ final class NeededChunks implements AutoCloseable {
                 List<Extent> some = extents.subList(from, Math.min(extents.size(), from + NOTES_IN_BLOCK));
                 ByteBuffer block = ByteBuffer.allocate(some.size() * NOTE_BYTES);
                 for (Extent extent : some) {
-                    int pages = digests == null || extent.offset() % page != 0 ? 0 : (int) (extent.length() / page);
+                    int pages = digests == null || extent.offset() % page != 0
+                            ? 0
+                            : (int) Math.min(mostPages, extent.length() / page);
                     put(block, ((LayoutChunk.Stored) extent.chunk()).reference())
                             .putInt((int) (extent.offsetInChunk() / page))
                             .putInt(pages)

@@ -133,12 +133,13 @@ final class PackVerification {
         });
     }
 
-    /** Computes the digests of the pages in each chunk that a backup needs. */
+    /** Computes the digests of the pages about which a backup makes a claim. */
     private final class Comparison implements Expand.FrameWatcher {
         private final PageDigests digest = digests.get();
         private final ByteBuffer page = ByteBuffer.allocate(needs.pageBytes(needed.backups));
         private final long[] pages = new long[ChunkReference.MAX_CHUNK_BYTES / page.capacity()];
         private List<Claim> open = List.of();
+        private final BitSet claimed = new BitSet();
         private long length;
 
         /** How many needed chunks were found. */
@@ -147,6 +148,8 @@ final class PackVerification {
         @Override
         public void begin(long offset) {
             open = byOffset.getOrDefault(offset, List.of());
+            claimed.clear();
+            open.forEach(claim -> claimed.set(claim.firstPage(), claim.firstPage() + claim.pages()));
             length = 0;
             page.clear();
         }
@@ -160,7 +163,9 @@ final class PackVerification {
                 long number = length / page.capacity();
                 length += part;
                 boolean isWhole = part == page.capacity();
-                if ((isWhole || !page.put(bytes).hasRemaining()) && number < pages.length) {
+                if (number < pages.length
+                        && claimed.get((int) number)
+                        && (isWhole || !page.put(bytes).hasRemaining())) {
                     pages[(int) number] = digest.entry(isWhole ? bytes : page.flip());
                 }
                 if (length % page.capacity() == 0) {

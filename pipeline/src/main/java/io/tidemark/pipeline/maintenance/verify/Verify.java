@@ -151,7 +151,9 @@ public final class Verify {
         verdicts.beginAgain();
         Map<String, Instant> before = times.read();
         Instant since = request.since();
-        try (VerifyScope scope = new VerifyScope(repository, inventory, request, tools.clock(), tools.cpu())) {
+        // This run may end a record of damage, so it must check all that any other command has checked.
+        VerifyRequest now = verdicts.damage().isEmpty() ? request : request.withAllDigests();
+        try (VerifyScope scope = new VerifyScope(repository, inventory, now, tools.clock(), tools.cpu())) {
             scope.begin(before.keySet(), verdicts);
             List<Unit> all = scope.units();
             Set<String> keys = all.stream().map(unit -> unit.key().value()).collect(Collectors.toSet());

@@ -21,4 +21,17 @@ public record VerifyRequest(
         @Nullable Instant until,
         Share share,
         int parallel,
-        Path spill) {}
+        Path spill,
+        Digests digests) {
+    /** Which digests are computed again. Each byte is authenticated and expanded in any case. */
+    public enum Digests {
+        /** That of the first page of each run in a chunk, which shows that the backup refers to the right place. */
+        SAMPLED,
+        /** Those of all pages, and the SHA-256 of each object, which show that the backup has computed them rightly. */
+        ALL
+    }
+
+    VerifyRequest withAllDigests() {
+        return new VerifyRequest(backup, since, until, share, parallel, spill, Digests.ALL);
+    }
+}

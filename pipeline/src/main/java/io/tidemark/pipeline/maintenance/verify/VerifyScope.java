@@ -52,7 +52,9 @@ final class VerifyScope implements AutoCloseable {
 
     VerifyScope(Repository repository, Inventory system, VerifyRequest request, Clock clock, Scheduler cpu) {
         this.repository = repository;
-        this.objects = repository.objects();
+        this.objects = request.digests() == VerifyRequest.Digests.ALL
+                ? repository.objects()
+                : repository.objects().withoutDigests();
         this.system = system;
         this.request = request;
         this.clock = clock;
@@ -73,7 +75,7 @@ final class VerifyScope implements AutoCloseable {
                 system.expiredWal());
         WalSegmentSize size = Healing.sizeOf(system);
         this.wal = size == null ? null : new ArchivedWal(objects, system, size, this::isWanted, clock);
-        this.needs = new NeededChunks(objects, system.system(), request.spill(), cpu);
+        this.needs = new NeededChunks(objects, system.system(), request.spill(), request.digests(), cpu);
     }
 
     private boolean isWanted(WalSegmentName segment) {

@@ -57,10 +57,11 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
             @Nullable Instant since,
             @Nullable Duration maxTime,
             Share share,
-            Repairing repairing) {
+            Repairing repairing,
+            VerifyRequest.Digests digests) {
         /** Returns the wish for everything that no run has verified since a time. */
         public static Wish allSince(Instant time) {
-            return new Wish(null, time, null, Share.WHOLE, Repairing.NO);
+            return new Wish(null, time, null, Share.WHOLE, Repairing.NO, VerifyRequest.Digests.SAMPLED);
         }
     }
 
@@ -124,7 +125,8 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
                 until,
                 wish.share(),
                 Math.min(MOST_AT_ONCE, context.configuration().limits().workers() + 1),
-                spill == null ? TemporaryDirectory.writable() : Path.of(spill));
+                spill == null ? TemporaryDirectory.writable() : Path.of(spill),
+                wish.digests());
         List<VerifyReport> reports = new ArrayList<>();
         List<Repository> sources = new ArrayList<>();
         // A wrong setting is thrown here, and ends the command at once.
