@@ -3,8 +3,11 @@ package io.tidemark.sinks.testing.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -14,7 +17,7 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * @param tls shows it as a server, and trusts it as a client
  */
-public record LoopbackCertificate(X509Certificate certificate, SSLContext tls) {
+public record LoopbackCertificate(X509Certificate certificate, Key key, SSLContext tls) {
     public static LoopbackCertificate madeIn(Path directory) throws Exception {
         Path file = directory.resolve("loopback.p12");
         String password = "of-a-test";
@@ -42,6 +45,20 @@ public record LoopbackCertificate(X509Certificate certificate, SSLContext tls) {
         trust.init(store);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-        return new LoopbackCertificate((X509Certificate) store.getCertificate("own"), tls);
+        return new LoopbackCertificate(
+                (X509Certificate) store.getCertificate("own"), store.getKey("own", password.toCharArray()), tls);
+    }
+
+    public String certificatePem() throws GeneralSecurityException {
+        return pem("CERTIFICATE", certificate.getEncoded());
+    }
+
+    public String keyPem() {
+        return pem("PRIVATE KEY", key.getEncoded());
+    }
+
+    private static String pem(String kind, byte[] der) {
+        return "-----BEGIN " + kind + "-----\n"
+                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der) + "\n-----END " + kind + "-----\n";
     }
 }
