@@ -111,6 +111,13 @@ public final class OtherServices implements Disposable {
     }
 
     private static boolean isSpelledOut(RepositoryPlace place) {
+        if (place instanceof RepositoryPlace.Cloud cloud) {
+            return switch (cloud.settings().login()) {
+                case ACCOUNT_KEY, SAS, NONE -> true;
+                // Google's file may name variables or a program as the source of its token.
+                case WORKLOAD, METADATA, CREDENTIALS_FILE -> false;
+            };
+        }
         return place instanceof RepositoryPlace.Directory
                 || (place instanceof RepositoryPlace.Bucket bucket
                         && bucket.identity() instanceof RepositoryPlace.BucketIdentity.KeyPair

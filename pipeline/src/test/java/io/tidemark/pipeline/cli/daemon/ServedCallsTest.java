@@ -16,6 +16,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -213,5 +216,23 @@ final class ServedCallsTest {
                         "000000010000000000000001",
                         "pg_wal/RECOVERYXLOG"))
                 .isEqualTo(new CallOutcome.Ended(ExitCode.DOUBT.number()));
+    }
+
+    @Test
+    void callers_withAnAccountKeyOfAzure_areServed_butNotWithAnIdentityOfTheirEnvironment() {
+        try (ScriptedHttp azure = new ScriptedHttp(call -> ScriptedHttp.Reply.of(403, ""))) {
+            Function<String, String[]> with = login -> Stream.of(
+                            "required=false",
+                            "azure.account=shop",
+                            "azure.container=backups",
+                            "azure.endpoint=" + azure.endpoint(),
+                            login)
+                    .flatMap(setting -> Stream.of("--set", "repository.far." + setting))
+                    .toArray(String[]::new);
+
+            assertThat(push(with.apply("azure.identity=workload"))).isInstanceOf(CallOutcome.Declined.class);
+            assertThat(push(with.apply("azure.key=file:" + directory.resolve("azure.key"))))
+                    .isInstanceOf(CallOutcome.Ended.class);
+        }
     }
 }
