@@ -27,6 +27,7 @@ import io.tidemark.pipeline.cli.restore.ExtractCommand;
 import io.tidemark.pipeline.cli.restore.PatroniCommand;
 import io.tidemark.pipeline.cli.restore.RehearseCommand;
 import io.tidemark.pipeline.cli.restore.RestoreCommand;
+import io.tidemark.pipeline.cli.setup.SetupCommand;
 import io.tidemark.pipeline.cli.tde.TdeCommand;
 import io.tidemark.pipeline.cli.wal.WalCommand;
 import io.tidemark.pipeline.failure.UsageError;
@@ -49,7 +50,8 @@ public final class Commands {
     static Map<String, List<Object>> all() {
         Map<String, List<Object>> groups = new LinkedHashMap<>();
         groups.put("Try it", List.of(new DemoCommand()));
-        groups.put("Set up", List.of(new InitCommand(), new ConfigCommand(), new CompletionCommand()));
+        groups.put(
+                "Set up", List.of(new SetupCommand(), new InitCommand(), new ConfigCommand(), new CompletionCommand()));
         groups.put(
                 "Archiving, run by PostgreSQL",
                 List.of(new ArchivePushCommand(), new ArchiveGetCommand(), new ReceiveCommand(), new DaemonCommand()));

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,12 +61,21 @@ public final class ConnectionSettings {
 
     /** Does the same as {@link #parse} for keywords and their values, which may contain any character. */
     public static ConnectionSettings of(Map<String, String> words, Map<String, String> environment) {
-        return parse(
-                words.entrySet().stream()
-                        .map(word -> word.getKey() + "='"
-                                + word.getValue().replace("\\", "\\\\").replace("'", "\\'") + "'")
-                        .collect(Collectors.joining(" ")),
-                environment);
+        return parse(text(words), environment);
+    }
+
+    /** Returns a connection string with these keywords, in their alphabetical order. */
+    public static String text(Map<String, String> words) {
+        return new TreeMap<>(words)
+                .entrySet().stream()
+                        .map(word -> word.getKey() + "="
+                                + (word.getValue().matches("[A-Za-z0-9/._-]+")
+                                        ? word.getValue()
+                                        : "'"
+                                                + word.getValue()
+                                                        .replace("\\", "\\\\")
+                                                        .replace("'", "\\'") + "'"))
+                        .collect(Collectors.joining(" "));
     }
 
     public ConnectionSettings withDatabase(String other) {

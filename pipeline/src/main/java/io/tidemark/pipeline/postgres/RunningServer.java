@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds out from {@code postmaster.pid} which server runs on a data directory of this machine. Blocks. */
@@ -20,6 +21,7 @@ public final class RunningServer {
 
     private static final int STARTED_LINE = 2;
     private static final int PORT_LINE = 3;
+    private static final int SOCKET_LINE = 4;
 
     private RunningServer() {}
 
@@ -89,6 +91,31 @@ public final class RunningServer {
     /** The second line is the data directory's path, which may contain any byte but a line feed. */
     static List<String> lines(Path file) throws IOException {
         return List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\n", -1));
+    }
+
+    /** Returns host and port of the server's Unix socket, or of the loopback address if it has none. Empty if no server runs there. */
+    public static Optional<Map<String, String>> address(Path dataDirectory) throws IOException {
+        List<String> lines = on(dataDirectory).isEmpty() ? List.of() : lines(dataDirectory.resolve("postmaster.pid"));
+        if (lines.size() <= SOCKET_LINE) {
+            return Optional.empty();
+        }
+        String socket = lines.get(SOCKET_LINE).strip();
+        return Optional.of(
+                socket.isEmpty()
+                        ? Map.of(
+                                "host",
+                                "127.0.0.1",
+                                "port",
+                                lines.get(PORT_LINE).strip(),
+                                "sslmode",
+                                "prefer")
+                        : Map.of(
+                                "host",
+                                socket.startsWith("@")
+                                        ? socket
+                                        : dataDirectory.resolve(socket).toString(),
+                                "port",
+                                lines.get(PORT_LINE).strip()));
     }
 
     private static boolean isAlive(long pid) {

@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +75,21 @@ public record ServerSigns(Verdict verdict, String why) {
                         + ", and nothing here shows that it has ended: it may run in another container or on another host");
     }
 
+    /** Returns the data directories of the servers that run on this host, as far as this user may see them. */
+    public static SortedSet<Path> dataDirectories() throws IOException {
+        SortedSet<Path> found = new TreeSet<>();
+        for (Path link : visibleProcesses().values()) {
+            if (Files.exists(link.resolve("postmaster.pid"))) {
+                try {
+                    found.add(link.toRealPath());
+                } catch (IOException ended) {
+                    continue;
+                }
+            }
+        }
+        return found;
+    }
+
     /** Returns the data directory of a visible server that has this directory as its {@code pg_wal} or as a tablespace. */
     public static Optional<Path> serverUsing(Path directory) throws IOException {
         for (Path data : visibleProcesses().values()) {
@@ -110,7 +127,8 @@ public record ServerSigns(Verdict verdict, String why) {
         return found;
     }
 
-    private static boolean isSame(Path one, Path other) {
+    /** Whether two paths lead to the same file; false if that cannot be found out. */
+    public static boolean isSame(Path one, Path other) {
         try {
             return Files.isSameFile(one, other);
         } catch (IOException endedOrHidden) {

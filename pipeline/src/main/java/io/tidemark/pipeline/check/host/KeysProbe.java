@@ -12,6 +12,7 @@ import io.tidemark.pipeline.config.RecipientSettings;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
+import io.tidemark.pipeline.keys.RecoveryKeyPlace;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
@@ -31,6 +32,14 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
             return;
         }
         keys.wanted().forEach(wanted -> tryKey(report, wanted));
+        for (RecipientSettings recipient : settings.recipients()) {
+            if (recipient instanceof RecipientSettings.Recovery recovery) {
+                RecoveryKeyPlace.stillHere(recovery.publicKey())
+                        .ifPresent(file -> report.warn(
+                                "the private recovery key is still on this host, and would be lost with it: " + file,
+                                "copy it to a safe place, with the recovery sheet, and then delete it here"));
+            }
+        }
         report.attempt(() -> {
             int count = await(keys.recipients()).size();
             if (count == 0) {

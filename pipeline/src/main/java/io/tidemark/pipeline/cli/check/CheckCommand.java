@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -71,7 +72,7 @@ public final class CheckCommand implements Verb {
             throw new UsageError("--json and --nagios: one of the two");
         }
         try {
-            return told(context, check(context, time(timeout)));
+            return told(context, check(context, time(timeout), finding -> true, finding -> !json && !nagios));
         } catch (RuntimeException failure) {
             // Nagios shows only standard output, so the failure is printed there too.
             if (nagios) {
@@ -81,7 +82,19 @@ public final class CheckCommand implements Verb {
         }
     }
 
-    private CheckReport check(CommandContext context, Duration deadline) {
+    /** Runs the check as a step of another command. It prints only what needs a person, and passes over findings that this command expects. */
+    public ExitCode runBriefly(CommandContext context, Predicate<Finding> isExpected) {
+        return told(
+                context,
+                check(
+                        context,
+                        time(timeout),
+                        isExpected.negate(),
+                        finding -> weight(finding.verdict()) == Weight.NEEDS_A_PERSON));
+    }
+
+    private CheckReport check(
+            CommandContext context, Duration deadline, Predicate<Finding> counts, Predicate<Finding> isPrinted) {
         ClusterSettings cluster = context.cluster();
         ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
@@ -97,8 +110,11 @@ public final class CheckCommand implements Verb {
                                 context.installation().libraries().resolve("tidemark-client"),
                                 status),
                         finding -> {
+                            if (!counts.test(finding)) {
+                                return;
+                            }
                             findings.add(finding);
-                            if (!json && !nagios) {
+                            if (isPrinted.test(finding)) {
                                 PrintStream lines = lines(context, weight(finding.verdict()));
                                 CheckReport.lines(finding, context.console().reportIsColoured())
                                         .forEach(lines::println);
@@ -144,7 +160,8 @@ public final class CheckCommand implements Verb {
         return (verdict == Verdict.WARN || verdict == Verdict.FAIL) ? Weight.NEEDS_A_PERSON : Weight.GOOD;
     }
 
-    private static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {
+    /** Returns the archive_command that leads to the configuration of a context. */
+    public static ExpectedCommand archiveCommand(CommandContext context, ClusterSettings cluster) {
         List<String> words =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory(), cluster);
         int config = words.indexOf("--config");

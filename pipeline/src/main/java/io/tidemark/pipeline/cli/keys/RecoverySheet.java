@@ -6,24 +6,34 @@ import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.init.InitReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Writes the recovery sheet that {@code init} prints. It contains everything that a recovery needs, except for the keys
  * themselves.
  */
 public final class RecoverySheet {
+    /** The settings that say where a repository is, and how its store is spoken to. */
+    private static final Pattern PLACE = Pattern.compile(
+            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays)");
+
     private RecoverySheet() {}
 
-    public static List<String> lines(InitReport report) {
-        List<String> lines = new ArrayList<>();
-        lines.add("Tidemark recovery sheet");
-        lines.add("");
+    /** @param configuration says where the repositories are */
+    public static List<String> lines(
+            InitReport report, EffectiveConfiguration configuration, Installation installation) {
+        List<String> lines = new ArrayList<>(List.of("Tidemark recovery sheet", ""));
         lines.add("cluster       " + report.cluster());
         lines.add("uuid          " + report.uuid());
         lines.add("root          " + report.root());
@@ -32,45 +42,88 @@ public final class RecoverySheet {
             lines.add("repository    " + made.name() + "  " + Printable.of(made.location()) + "  ("
                     + made.outcome().name().toLowerCase(Locale.ROOT) + ")");
         }
-        for (Recipient recipient : report.recipients()) {
-            lines.add("opened by     " + describe(recipient));
+        report.recipients().forEach(recipient -> lines.add("opened by     " + describe(recipient)));
+        lines.add("");
+        Optional<RecoveryRecipient> recovery = report.recipients().stream()
+                .filter(RecoveryRecipient.class::isInstance)
+                .map(RecoveryRecipient.class::cast)
+                .findFirst();
+        if (recovery.isEmpty()) {
+            lines.add(
+                    "There is NO RECOVERY KEY. If the keys above are lost, every backup of this cluster is lost, and");
+            lines.add("nobody can help. `tidemark keys recovery-key` makes one, `tidemark keys rotate` adds it.");
+            return lines;
         }
+        lines.add("Print this sheet; it holds no secret. Keep it and the private recovery key "
+                + recovery.get().id());
+        lines.add("away from this host and the repositories. With both you can restore when all else is lost.");
         lines.add("");
-        lines.add("Write this into the configuration of every host of the cluster, so that nobody who can write a");
-        lines.add("repository can put another keyset in its place:");
+        InitReport.Made first = report.repositories().get(0);
+        RepositoryPlace place = configuration
+                .configuration()
+                .repositories(List.of(first.name()))
+                .get(0)
+                .place();
+        lines.addAll(restore(report, first.name(), place, configuration));
         lines.add("");
-        lines.add("  cluster:");
-        lines.add("    " + report.cluster() + ":");
-        lines.add("      root: " + report.root());
-        lines.add("");
-        lines.addAll(safe(report));
+        lines.addAll(withoutTidemark(report, place, installation));
         return lines;
     }
 
-    private static List<String> safe(InitReport report) {
-        List<RecoveryRecipient> recovery = report.recipients().stream()
-                .filter(RecoveryRecipient.class::isInstance)
-                .map(RecoveryRecipient.class::cast)
-                .toList();
-        if (recovery.isEmpty()) {
-            return List.of(
-                    "There is NO RECOVERY KEY. If the keys above are lost, every backup of this cluster is lost, and",
-                    "nobody can help. `tidemark keys recovery-key` makes one, `tidemark keys rotate` adds it.");
-        }
-        InitReport.Made first = report.repositories().get(0);
+    /** Returns the lines that ask for the root in the configuration. */
+    public static List<String> rootLines(InitReport report) {
         return List.of(
-                "Print this sheet. Keep it, and apart from it the private half of recovery key "
-                        + recovery.get(0).id(),
-                "with its passphrase, off this host and off the repositories: with the sheet and that key, everything can"
-                        + " be",
-                "restored when every other key is lost. The sheet holds no secret.",
                 "",
-                "To restore with the recovery key:",
-                "  tidemark restore --to DIR --cluster " + report.cluster() + " --root " + report.root() + " \\",
-                "    --set keys.recovery-key=/PATH/RECOVERY.pem --set keys.recovery-passphrase=file:/PATH/PASSPHRASE",
-                "To open one object without Tidemark (Python 3.11, its cryptography package, the zstd command):",
-                "  recover.py " + Printable.of(first.location()) + " NAME --recovery-key RECOVERY.pem \\",
-                "    --root " + report.root() + " > OUT");
+                "Write this into the configuration of every host of the cluster, so that nobody who can write a",
+                "repository can put another keyset in its place:",
+                "",
+                "  cluster:",
+                "    " + report.cluster() + ":",
+                "      root: " + report.root());
+    }
+
+    /** The command needs no configuration file. Files of this host, such as credentials, are left out, because they may be lost. */
+    private static List<String> restore(
+            InitReport report, String repository, RepositoryPlace place, EffectiveConfiguration configuration) {
+        List<String> settings = new ArrayList<>(List.of("cluster." + report.cluster() + ".root=" + report.root()));
+        configuration.lines().stream()
+                .filter(line -> !line.origin().equals("default")
+                        && line.key().startsWith("repository." + repository + ".")
+                        && PLACE.matcher(line.key()).matches())
+                .forEach(line -> settings.add(line.key() + "=" + line.value()));
+        List<String> lines = new ArrayList<>(
+                List.of("To restore on a new host, install Tidemark and PostgreSQL. Then, as PostgreSQL's user:"));
+        if (place instanceof RepositoryPlace.Bucket) {
+            lines.add("  export AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET");
+        }
+        lines.add("  tidemark restore --to /PATH/DATA --start \\");
+        settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
+        lines.add("    --set keys.recovery-key=/PATH/recovery.key");
+        if (place instanceof RepositoryPlace.Cloud) {
+            lines.add("Add the settings for the store's credentials, unless the host has an identity.");
+        }
+        lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
+        lines.add("That makes a copy. docs/disaster-recovery.md says how it becomes production again.");
+        return lines;
+    }
+
+    private static List<String> withoutTidemark(InitReport report, RepositoryPlace place, Installation installation) {
+        List<String> lines = new ArrayList<>(List.of(
+                "To open one object without Tidemark, you need Python 3.11, its package cryptography, and zstd."));
+        String root =
+                place instanceof RepositoryPlace.Directory ? ShellWord.of(place.of(report.cluster())) : "/PATH/COPY";
+        if (!(place instanceof RepositoryPlace.Directory)) {
+            lines.add("First copy " + Printable.of(place.of(report.cluster())) + " into the directory /PATH/COPY.");
+        }
+        lines.add("  python3 "
+                + Printable.of(ShellWord.of(installation
+                        .launcher()
+                        .resolveSibling("../recover.py")
+                        .normalize()
+                        .toString()))
+                + " " + Printable.of(root) + " NAME \\");
+        lines.add("    --recovery-key /PATH/recovery.key --root " + report.root() + " > OUT");
+        return lines;
     }
 
     public static String describe(Recipient recipient) {

@@ -83,7 +83,13 @@ public final class InitCommand implements Verb {
                     }
                     warnOfWeakKeyFiles(context);
                 });
-        (json ? List.of(RecoverySheet.json(report)) : RecoverySheet.lines(report)).forEach(out::println);
+        (json
+                        ? List.of(RecoverySheet.json(report))
+                        : RecoverySheet.lines(report, context.effective(), context.installation()))
+                .forEach(out::println);
+        if (!json) {
+            RecoverySheet.rootLines(report).forEach(out::println);
+        }
         for (RepositorySettings repository : context.configuration().repositories(List.of())) {
             if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
                 context.console()

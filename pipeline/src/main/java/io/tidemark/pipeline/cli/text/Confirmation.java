@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -46,19 +45,35 @@ public final class Confirmation {
      * @param command name of the command that asks
      */
     public Mono<Void> ask(String command) {
-        InputStream answers = person;
-        if (answers == null) {
-            return Mono.error(new UsageError("nothing was restored: " + command + " asks first", HINT));
+        return ask(command, "Restore to this moment?", "nothing was restored");
+    }
+
+    /**
+     * Does the same with another question.
+     *
+     * @param undone begins the message if the answer is not yes
+     */
+    public Mono<Void> ask(String command, String words, String undone) {
+        if (person == null) {
+            return Mono.error(new UsageError(undone + ": " + command + " asks first", HINT));
         }
-        return Mono.fromCallable(() -> {
-                    question.print("Restore to this moment? [y/N] ");
-                    question.flush();
-                    return answer(answers);
-                })
-                .subscribeOn(files)
-                .flatMap(answer -> answer.matches("y|yes")
+        return line(words + " [y/N] ")
+                .flatMap(answer -> answer.matches("(?i)y|yes")
                         ? Mono.empty()
-                        : Mono.error(new UsageError("nothing was restored: the answer was not yes", HINT)));
+                        : Mono.error(new UsageError(undone + ": the answer was not yes", HINT)));
+    }
+
+    /** Asks for a line of text. Empty if nobody is there. */
+    public Mono<String> line(String words) {
+        InputStream answers = person;
+        return answers == null
+                ? Mono.empty()
+                : Mono.fromCallable(() -> {
+                            question.print(words);
+                            question.flush();
+                            return answer(answers);
+                        })
+                        .subscribeOn(files);
     }
 
     /**
@@ -67,21 +82,13 @@ public final class Confirmation {
      * @return the number, from 1; empty if nobody is there. Fails with {@link UsageError} for any other answer.
      */
     public Mono<Integer> choose(String words, int lines) {
-        InputStream answers = person;
-        if (answers == null) {
-            return Mono.empty();
-        }
-        return Mono.fromCallable(() -> {
-                    question.print(words + (lines == 1 ? " [1] " : " [1-" + lines + "] "));
-                    question.flush();
-                    return answer(answers);
-                })
-                .subscribeOn(files)
+        return line(words + (lines == 1 ? " [1] " : " [1-" + lines + "] "))
                 .map(answer -> answer.matches("[0-9]{1,4}") ? Integer.parseInt(answer) : 0)
-                .filter(number -> number >= 1 && number <= lines)
-                .switchIfEmpty(Mono.error(() -> new UsageError(
-                        "nothing was restored: the answer was not a number of the list",
-                        "run the command again, and type the number in the first column")));
+                .flatMap(number -> number >= 1 && number <= lines
+                        ? Mono.just(number)
+                        : Mono.error(new UsageError(
+                                "nothing was restored: the answer was not a number of the list",
+                                "run the command again, and type the number in the first column")));
     }
 
     /** Reads a line; empty at the end of the input. The stream belongs to the process, and stays open. */
@@ -92,7 +99,7 @@ public final class Confirmation {
             for (int next = answers.read(); next >= 0 && next != '\n'; next = answers.read()) {
                 line.write(next);
             }
-            return line.toString(StandardCharsets.UTF_8).strip().toLowerCase(Locale.ROOT);
+            return line.toString(StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

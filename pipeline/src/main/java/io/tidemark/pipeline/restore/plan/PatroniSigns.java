@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public final class PatroniSigns {
     /** Patroni keeps this file in each of its data directories. */
-    private static final String FILE = "patroni.dynamic.json";
+    public static final String FILE = "patroni.dynamic.json";
 
     private PatroniSigns() {}
 

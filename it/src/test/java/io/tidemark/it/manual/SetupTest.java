@@ -1,0 +1,226 @@
+package io.tidemark.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Server;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Follows docs/setup.md from a running server that does not archive, and then the recovery sheet. */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+final class SetupTest {
+    private final TestEnvironment environment;
+    private final Cluster cluster;
+    private final Path etc;
+    private final Path safe;
+    private final PostgresServer server;
+    private final Ledger ledger = new Ledger(40_001);
+    private Map<String, String> credentials = Map.of();
+
+    SetupTest(TestEnvironment environment) {
+        this.environment = environment;
+        cluster = Cluster.of(environment);
+        etc = cluster.newDirectory("etc");
+        safe = cluster.directory().resolve("safe");
+        server = cluster.newServer(Map.of(
+                "archive_mode",
+                "off",
+                "archive_command",
+                "",
+                "unix_socket_directories",
+                cluster.newDirectory("run").toString()));
+    }
+
+    @AfterEach
+    void cleanUp() {
+        tidemark("daemon", "stop");
+        cluster.close();
+    }
+
+    @Test
+    void directory_getsItsFirstBackup_andMistakesChangeNothing() throws Exception {
+        String repository = cluster.newDirectory("backups").resolve("tidemark").toString();
+        start();
+
+        assertRefused(setup("--repository", repository), 2, "asks first");
+        assertRefused(setup("--repository", "/usr/backups", "--yes"), 2, "sudo install -d");
+        assertRefused(setup("--repository", "ftp://host/backups", "--yes"), 2, "s3://BUCKET/PREFIX");
+        alter("SET archive_command = 'pgbackrest archive-push %p'");
+        assertRefused(setup("--repository", repository, "--yes"), 8, "another archiver");
+        alter("RESET archive_command");
+
+        String sheet = setUpInTwoRuns("--repository", repository);
+
+        byte[] key = Files.readAllBytes(etc.resolve("box.key"));
+        Files.move(safe.resolve("recovery.key"), safe.resolve("moved.key"));
+        Programs.Outcome again = setup("--repository", repository);
+        assertThat(again.exit()).as(again.said()).isZero();
+        assertThat(again.output()).doesNotContain("still on this host").doesNotContainPattern("(?m)^backup ");
+        assertThat(etc.resolve("box.key")).hasBinaryContent(key);
+        assertThat(setup("--repository", repository + "-other").exit()).isEqualTo(8);
+        Programs.Outcome rehearsal =
+                tidemark("rehearse", "--pg-bin", programs().toString(), "--set", "cluster.main.rehearse.amcheck=off");
+        assertThat(rehearsal.exit()).as(rehearsal.said()).isZero();
+        restoreBy(sheet, safe.resolve("moved.key"));
+    }
+
+    @Test
+    void bucket_getsItsFirstBackup_withTheCredentialsOfTheShell(S3Servers servers) throws Exception {
+        S3Server minio = servers.minio();
+        credentials = Map.of(
+                "AWS_ACCESS_KEY_ID",
+                minio.owner().accessKey(),
+                "AWS_SECRET_ACCESS_KEY",
+                minio.owner().secretKey());
+        start();
+
+        String sheet = setUpInTwoRuns(
+                "--repository",
+                "s3://" + minio.newBucket() + "/prod",
+                "--endpoint",
+                minio.endpoint().toString());
+
+        assertThat(sheet + Files.readString(etc.resolve("tidemark.yaml")))
+                .doesNotContain(minio.owner().secretKey());
+        restoreBy(
+                sheet.replace("=ID", "=" + minio.owner().accessKey())
+                        .replace("=SECRET", "=" + minio.owner().secretKey()),
+                safe.resolve("recovery.key"));
+    }
+
+    /** As with Debian's packages, the server's user connects through the socket without a password. */
+    private void start() throws IOException, SQLException {
+        Path rules = server.dataDirectory().resolve("pg_hba.conf");
+        Files.writeString(rules, "local all,replication all trust\n" + Files.readString(rules));
+        server.start();
+        try (Connection session = server.connect()) {
+            ledger.create(session);
+            ledger.write(session, 5);
+        }
+    }
+
+    /** Returns what the first run has printed. */
+    private String setUpInTwoRuns(String... options) throws Exception {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(List.of("--recovery-key", safe.toString(), "--yes"));
+        Programs.Outcome first = setup(words.toArray(String[]::new));
+        assertThat(first.exit()).as(first.said()).isZero();
+        assertThat(first.output())
+                .contains(
+                        "archive_mode = 'on'",
+                        "pg_ctl restart",
+                        cluster.isEncrypted() ? "with pg_tde" : "PostgreSQL 17");
+        System.out.println(first.said());
+        credentials = Map.of();
+
+        List<String> restart = List.of(
+                programs().resolve("pg_ctl").toString(),
+                "restart",
+                "-D",
+                server.dataDirectory().toString(),
+                "--log",
+                cluster.directory().resolve("log/data.log").toString());
+        assertThat(cluster.programs().run(restart, etc, Duration.ofMinutes(3)).exit())
+                .isZero();
+        Programs.Outcome second = setup();
+        System.out.println(second.said());
+        assertThat(second.exit()).as(second.said()).isZero();
+        assertThat(second.output())
+                .contains("the private recovery key is still on this host", "tidemark rehearse")
+                .containsPattern("(?m)^backup ");
+        return first.output();
+    }
+
+    /** Runs the sheet's lines with nothing of the old host: no configuration, no repository key, and no memory of keys. */
+    private void restoreBy(String sheet, Path recoveryKey) throws Exception {
+        try (Connection session = server.connect()) {
+            ledger.write(session, 5);
+            Cluster.archiveEverything(session);
+        }
+        cluster.destroy(server);
+        ScratchDirectory.delete(etc.resolve("box.key"));
+        Matcher lines = Pattern.compile("(?m)(^  export .*\n)?^  tidemark restore (.*\\\\\n)+.*")
+                .matcher(sheet);
+        assertThat(lines.find()).as(sheet).isTrue();
+        int port = ChildServer.freePort();
+        String script = lines.group()
+                        .replace("/PATH/DATA", cluster.newDirectory("new").toString())
+                        .replace("/PATH/recovery.key", recoveryKey.toString())
+                + " --port " + port;
+        String path = cluster.product().launcher().getParent() + ":" + programs() + ":/usr/bin:/bin";
+        Programs.Outcome restored = cluster.programs()
+                .with(Map.of(
+                        "PATH",
+                        path,
+                        "TIDEMARK_KEYS__MEMORY",
+                        cluster.newDirectory("new-state").toString(),
+                        "TIDEMARK_DAEMON__START",
+                        "never"))
+                .run(List.of("sh", "-ec", script), etc, Duration.ofMinutes(5));
+        cluster.serverOn("new");
+        assertThat(restored.exit()).as(restored.said()).isZero();
+        try (Connection session = DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "scratch")) {
+            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+        }
+    }
+
+    private Path programs() {
+        return (cluster.isEncrypted() ? Path.of(System.getProperty("tidemark.pg_tde")) : environment.postgres(17))
+                .resolve("bin");
+    }
+
+    private void alter(String clause) throws SQLException {
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "ALTER SYSTEM " + clause);
+        }
+    }
+
+    private void assertRefused(Programs.Outcome outcome, int exit, String words) {
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(exit);
+        assertThat(outcome.errors()).contains(words);
+        assertThat(etc).isEmptyDirectory();
+    }
+
+    /** Other tests have servers on this host too, so this one is named. */
+    private Programs.Outcome setup(String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                "--data-directory",
+                server.dataDirectory().toString(),
+                "--set",
+                "keys.memory=" + cluster.directory().resolve("state")));
+        words.addAll(List.of(options));
+        return tidemark("setup", words.toArray(String[]::new));
+    }
+
+    private Programs.Outcome tidemark(String verb, String... options) {
+        Map<String, String> variables = new HashMap<>(credentials);
+        variables.put("PGUSER", "postgres");
+        return cluster.product()
+                .with(cluster.programs().with(variables))
+                .withConfiguration(etc.resolve("tidemark.yaml"))
+                .run(verb, options);
+    }
+}

@@ -1,0 +1,203 @@
+package io.tidemark.pipeline.cli.setup;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.Confirmation;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.extras.setup.LocalServer;
+import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.extras.setup.RepositoryAddress;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code setup}: leads from a running server to its first backup. Each run does what is still missing. */
+@Command(
+        name = "setup",
+        description =
+                "Sets up backups for the server on this host: keys, configuration, repository and archiving. It shows its plan and asks."
+                        + " It replaces no key and no other archiver, and restarts nothing. Run it again after the restart: it then checks, and takes the first backup.",
+        footer = {
+            "sudo -u postgres tidemark setup --repository /backup/tidemark",
+            "sudo -u postgres tidemark setup --repository s3://pg-backups/prod --region eu-west-3"
+        })
+public final class SetupCommand implements Verb {
+    private static final String UNDONE = "nothing was set up";
+
+    @Option(
+            names = "--repository",
+            paramLabel = "DIR-or-URL",
+            description =
+                    "Where the backups go: a directory, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azure://CONTAINER/PREFIX.")
+    @Nullable
+    String repository;
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description = "The address of a store of your own, such as MinIO.")
+    @Nullable
+    String endpoint;
+
+    @Option(names = "--region", paramLabel = "NAME", description = "The region of an S3 bucket.")
+    @Nullable
+    String region;
+
+    @Option(
+            names = "--recovery-key",
+            paramLabel = "FILE",
+            description =
+                    "Where the private recovery key goes. Without it setup asks; with --yes it goes beside the configuration.")
+    @Nullable
+    Path recoveryKey;
+
+    @Option(
+            names = "--data-directory",
+            paramLabel = "DIR",
+            description = "Which server is meant, if several run on this host.")
+    @Nullable
+    Path dataDirectory;
+
+    @Option(
+            names = "--connection",
+            paramLabel = "CONNINFO",
+            description = "How to connect as a superuser, if not through the server's Unix socket.")
+    @Nullable
+    String connection;
+
+    @Option(names = "--yes", description = "Do what the plan says, without a question.")
+    boolean yes;
+
+    @Option(names = "--dry-run", description = "Show the plan, and change nothing.")
+    boolean dryRun;
+
+    @Override
+    public String whatIsLeft() {
+        return ": the next `tidemark setup` goes on from here";
+    }
+
+    @Override
+    public ExitCode run(CommandContext context) {
+        Path file = ConfigurationReader.file(context.options().config(), System.getenv(), context.workingDirectory());
+        return Files.exists(file) ? goOn(context, file) : begin(context, file);
+    }
+
+    private ExitCode begin(CommandContext context, Path file) {
+        if (repository == null) {
+            throw new UsageError(
+                    "setup needs to know where the backups go",
+                    "tidemark setup --repository /backup/tidemark, or --repository s3://BUCKET/PREFIX");
+        }
+        RepositoryAddress address = address(context, repository);
+        LocalServer server = LocalServer.find(
+                dataDirectory == null
+                        ? null
+                        : context.workingDirectory().resolve(dataDirectory).normalize(),
+                connection);
+        NewInstallation installation = new NewInstallation(
+                file,
+                requireNonNullElse(context.options().cluster(), "main"),
+                server,
+                address,
+                context.options().set(),
+                System.getenv());
+        CommandContext drafted = SetupSteps.with(context, installation.text(), List.of());
+        SetupSteps steps = new SetupSteps(drafted, server);
+        List<Path> directories = steps.directories();
+        directories.forEach(NewInstallation::requireWritable);
+        Path privateKey = Files.exists(installation.publicRecoveryKey()) ? null : privateKey(context, file);
+        steps.printPlan(installation, privateKey);
+        if (!mayGoOn(context)) {
+            return ExitCode.DONE;
+        }
+        installation.makeKeys(privateKey, context.random(), context.files());
+        InitReport made = steps.makeRepository();
+        installation.write(made.root());
+        steps.printSheet(made);
+        return new SetupSteps(SetupSteps.with(context, installation.text(), List.of()), server).finish();
+    }
+
+    /** The configuration that exists is used as it is. */
+    private ExitCode goOn(CommandContext context, Path file) {
+        CommandContext configured = SetupSteps.with(context, context.effective().file(), List.of());
+        ClusterSettings cluster = configured.cluster();
+        if (repository != null && !address(context, repository).isIn(configured.effective())) {
+            throw new RefusedForSafety(
+                    file + " exists and has another repository, and setup changes no configuration",
+                    "leave --repository out to go on with that one. To add a repository: docs/repositories.md");
+        }
+        Path data = dataDirectory == null
+                ? cluster.dataDirectory()
+                : context.workingDirectory().resolve(dataDirectory).normalize();
+        if (data == null || cluster.dataDirectory() == null || !ServerSigns.isSame(data, cluster.dataDirectory())) {
+            throw new RefusedForSafety(
+                    file + " exists and is not for this server, and setup changes no configuration",
+                    "set cluster." + cluster.name() + ".data-directory there, or name a new file with --config");
+        }
+        SetupSteps steps = new SetupSteps(
+                configured, LocalServer.find(data, connection == null ? cluster.connection() : connection));
+        boolean hasRepository = steps.hasRepository();
+        if (!hasRepository || steps.changesServer() || dryRun) {
+            steps.printPlan(null, null);
+            if (!mayGoOn(context)) {
+                return ExitCode.DONE;
+            }
+        }
+        if (!hasRepository) {
+            steps.printSheet(steps.makeRepository());
+        }
+        return steps.finish();
+    }
+
+    private RepositoryAddress address(CommandContext context, String text) {
+        RepositoryAddress address = RepositoryAddress.parse(text, context.workingDirectory());
+        address = endpoint == null ? address : address.with("endpoint", endpoint);
+        return region == null ? address : address.with("region", region);
+    }
+
+    private Path privateKey(CommandContext context, Path configuration) {
+        Path beside = configuration.resolveSibling("recovery.key");
+        Path named = recoveryKey;
+        if (named == null && !yes && !dryRun) {
+            named = awaitOptional(Confirmation.at(context)
+                            .line("The recovery key opens all backups if this host is lost, so it belongs in a safe.\n"
+                                    + "Where shall it be written? [" + beside + "] "))
+                    .filter(answer -> !answer.isEmpty())
+                    .map(Path::of)
+                    .orElse(null);
+        }
+        Path key = named == null
+                ? beside
+                : context.workingDirectory().resolve(named).normalize();
+        key = Files.isDirectory(key) ? key.resolve("recovery.key") : key;
+        NewInstallation.requireWritable(requireNonNull(key.getParent()));
+        if (Files.exists(key)) {
+            throw new RefusedForSafety(
+                    key + " exists, and a recovery key is never overwritten",
+                    "name another file with --recovery-key. To use that key, copy its public half to "
+                            + configuration.resolveSibling("recovery.key.pub"));
+        }
+        return key;
+    }
+
+    private boolean mayGoOn(CommandContext context) {
+        if (!yes && !dryRun) {
+            awaitDone(Confirmation.at(context).ask("setup", "Set this up?", UNDONE));
+        }
+        return !dryRun;
+    }
+}

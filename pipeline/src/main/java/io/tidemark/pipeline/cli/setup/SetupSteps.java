@@ -1,0 +1,247 @@
+package io.tidemark.pipeline.cli.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.cli.backup.BackupCommand;
+import io.tidemark.pipeline.cli.check.CheckCommand;
+import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.cli.keys.RecoverySheet;
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Occasion;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
+import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
+import io.tidemark.pipeline.extras.setup.ArchiveSettings;
+import io.tidemark.pipeline.extras.setup.LocalServer;
+import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.maintenance.init.InitAdmission;
+import io.tidemark.pipeline.maintenance.init.InitReport;
+import io.tidemark.pipeline.maintenance.init.Initialise;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.SessionMode;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of {@code setup} under one configuration, which need not be written yet, and what they print. */
+final class SetupSteps {
+    private final CommandContext context;
+    private final ClusterSettings cluster;
+    private final LocalServer server;
+    private final ArchiveSettings settings;
+    private final Map<String, String> changes;
+    private final PrintStream out;
+
+    /** Asks the server for its settings. Fails if it has another archiver. */
+    SetupSteps(CommandContext context, LocalServer server) {
+        this.context = context;
+        this.cluster = context.cluster();
+        this.server = server;
+        this.out = context.console().out();
+        this.settings = inSession(session -> ArchiveSettings.read(session, server.dataDirectory()));
+        this.changes =
+                settings.changes(CheckCommand.archiveCommand(context, cluster).text());
+    }
+
+    /** Returns a context with this text as its configuration. Variables of the shell are left out, because the server does not have them. */
+    static CommandContext with(CommandContext context, EffectiveConfiguration.Text text, List<String> set) {
+        return context.with(
+                ConfigurationReader.readAgain(text, set, Map.of(), context.workingDirectory()),
+                Occasion.COMMAND,
+                context.events());
+    }
+
+    private <T> T inSession(Function<PostgresConnection, T> steps) {
+        PostgresConnection session =
+                await(context.postgres().connect(context.connection(server.connection()), SessionMode.SQL));
+        try {
+            return steps.apply(session);
+        } finally {
+            awaitCleanUp(Duration.ofSeconds(5), session.close());
+        }
+    }
+
+    private List<RepositorySettings> repositories() {
+        return context.configuration().repositories(List.of());
+    }
+
+    private Stream<Path> repositoryDirectories() {
+        return repositories().stream()
+                .flatMap(one -> one.place() instanceof RepositoryPlace.Directory place
+                        ? Stream.of(place.directory())
+                        : Stream.empty());
+    }
+
+    /** Returns the directories into which setup writes. */
+    List<Path> directories() {
+        if (repositoryDirectories().anyMatch(directory -> directory.startsWith(server.dataDirectory()))) {
+            throw new UsageError(
+                    "the repository would lie in the data directory, and be lost with it",
+                    "choose a directory on another disk, or a bucket");
+        }
+        return Stream.concat(
+                        Stream.ofNullable(
+                                Path.of(context.effective().file().name()).getParent()),
+                        repositoryDirectories())
+                .toList();
+    }
+
+    boolean changesServer() {
+        return !changes.isEmpty() && !server.isUnderPatroni();
+    }
+
+    boolean hasRepository() {
+        return repositories().stream()
+                .allMatch(one -> !(one.place() instanceof RepositoryPlace.Directory place
+                                && Files.notExists(place.directory().resolve(cluster.name())))
+                        && awaitOptional(context.store(cluster, one).stat(ObjectNames.MARKER))
+                                .isPresent());
+    }
+
+    /** @param installation null if the configuration exists */
+    void printPlan(@Nullable NewInstallation installation, @Nullable Path privateKey) {
+        line("server", settings.described() + " in " + server.dataDirectory());
+        repositories().forEach(one -> line("repository", one.place().of(cluster.name())));
+        line(
+                "configuration",
+                context.effective().file().name()
+                        + (installation == null ? " stays as it is" : ", for cluster " + cluster.name()));
+        if (installation != null) {
+            line(
+                    "repository key",
+                    installation.repositoryKey()
+                            + (Files.exists(installation.repositoryKey()) ? ", which exists" : ""));
+            line(
+                    "recovery key",
+                    privateKey == null ? "the one of " + installation.publicRecoveryKey() : privateKey.toString());
+            installation.credentialFiles().forEach(file -> line("credentials", file + ", from the environment"));
+            context.effective().lines().stream()
+                    .filter(line -> line.key().matches("cluster\\.[^.]+\\.(backup\\.schedule|retention\\..*)")
+                            && !line.origin().equals("default"))
+                    .forEach(line ->
+                            line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
+        }
+        changes.forEach((name, value) -> line(
+                server.isUnderPatroni() ? "for Patroni" : "setting", name + " = '" + value.replace("'", "''") + "'"));
+    }
+
+    private String explained(EffectiveConfiguration.Line line) {
+        return switch (line.value()) {
+            case NewInstallation.SCHEDULE -> "a backup each night at 02:30, " + cluster.zone();
+            case NewInstallation.WINDOW ->
+                line.key().endsWith(".window")
+                        ? "point-in-time recovery for the last 14 days"
+                        : line.key() + ": " + line.value();
+            default -> line.key() + ": " + line.value();
+        };
+    }
+
+    private void line(String label, String text) {
+        out.println(String.format(Locale.ROOT, "%-16s%s", label, Printable.of(text)));
+    }
+
+    InitReport makeRepository() {
+        InitOperation init = new InitOperation(context, cluster);
+        init.requirePlaces();
+        repositoryDirectories().forEach(NewInstallation::makeDirectory);
+        return init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED, () -> {});
+    }
+
+    void printSheet(InitReport made) {
+        out.println();
+        RecoverySheet.lines(made, context.effective(), context.installation()).forEach(out::println);
+        out.println();
+    }
+
+    /** Lets the server archive. If it does so already, checks everything and takes the first backup. */
+    ExitCode finish() {
+        if (changesServer()) {
+            inSession(session -> {
+                ArchiveSettings.apply(session, changes);
+                return changes;
+            });
+        }
+        if (server.isUnderPatroni() && !changes.isEmpty()) {
+            line(
+                    "next",
+                    "patronictl edit-config"
+                            + changes.entrySet().stream()
+                                    .map(change -> " -p " + ShellWord.of(change.getKey() + "=" + change.getValue()))
+                                    .collect(Collectors.joining()));
+            line(
+                    "then",
+                    "copy " + Path.of(context.effective().file().name()).getParent()
+                            + " to the other nodes; docs/patroni.md has the rest");
+        }
+        if (!settings.isArchiving() || changes.containsKey("max_wal_senders")) {
+            line(server.isUnderPatroni() ? "then" : "next", server.restartCommand());
+        } else if (changes.isEmpty() || !server.isUnderPatroni()) {
+            return checkAndBackUp();
+        }
+        line("then", command("setup"));
+        return ExitCode.DONE;
+    }
+
+    private ExitCode checkAndBackUp() {
+        boolean hasBackup = hasBackup();
+        // The service is started after setup, and the first backup comes next.
+        ExitCode checked = new CheckCommand()
+                .runBriefly(
+                        context,
+                        finding -> finding.probe().equals("schedule")
+                                || !hasBackup && finding.probe().equals("restore"));
+        if (checked != ExitCode.DONE) {
+            line("next", "mend what has failed, and run " + command("setup") + " again");
+            return checked;
+        }
+        if (!hasBackup) {
+            out.println();
+            new BackupCommand().run(with(context, context.effective().file(), List.of("backup.checkpoint=fast")));
+        }
+        out.println();
+        if (cluster.root() == null) {
+            line("next", "tidemark init prints the root: put it into the configuration");
+        }
+        if (cluster.schedule().isSet()) {
+            line("next", "sudo systemctl enable --now tidemark    # the service takes the scheduled backups");
+        }
+        line("next", command("rehearse") + "    # proves that a restore works");
+        return ExitCode.DONE;
+    }
+
+    private boolean hasBackup() {
+        SystemIdentifier system =
+                DataDirectorySystem.read(server.dataDirectory()).orElseThrow();
+        try (Repository repository = await(context.open(cluster, repositories().get(0)))) {
+            return !new Inventory(repository, system).unexpired().isEmpty();
+        }
+    }
+
+    private String command(String verb) {
+        return "tidemark " + verb
+                + (context.options().config() == null
+                        ? ""
+                        : " --config " + ShellWord.of(context.effective().file().name()));
+    }
+}

@@ -1,0 +1,135 @@
+package io.tidemark.pipeline.extras.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a server has set for archiving.
+ *
+ * @param running the values that are in force
+ * @param written the values in its configuration files, which win at the next restart
+ */
+public record ArchiveSettings(String version, Map<String, String> running, Map<String, String> written) {
+    private static final String NAMES =
+            "('archive_mode', 'archive_command', 'archive_library', 'archive_timeout', 'wal_level', 'max_wal_senders', 'pg_tde.wal_encrypt')";
+    private static final String COMMAND = "archive_command";
+    private static final String MODE = "archive_mode";
+
+    /** While archiving is off, the server shows this in place of archive_command. */
+    private static final String HIDDEN = "(disabled)";
+
+    /** With these commands people keep archive_mode on, so that they need no restart later. */
+    private static final Set<String> PLACEHOLDERS =
+            Set.of("", "true", "/bin/true", "/usr/bin/true", ":", "cd .", "exit 0");
+
+    private static final Set<String> OFF = Set.of("off", "false", "no", "0");
+
+    public ArchiveSettings {
+        running = Map.copyOf(running);
+        written = Map.copyOf(written);
+    }
+
+    /** Fails unless the session is a superuser's, on the server in this directory. */
+    public static ArchiveSettings read(PostgresConnection session, Path dataDirectory) {
+        if (!"on".equals(session.server().parameters().get("is_superuser"))) {
+            throw new UsageError(
+                    "setup changes the server's settings, and its role at "
+                            + session.server().where() + " is not a superuser",
+                    "name a superuser: --connection 'user=postgres ...'");
+        }
+        Path theirs = Path.of(await(session.show("data_directory")));
+        if (!ServerSigns.isSame(theirs, dataDirectory)) {
+            throw new UsageError(
+                    "the connection leads to the server in " + theirs + ", and not to that in " + dataDirectory,
+                    "correct --connection or --data-directory");
+        }
+        return new ArchiveSettings(
+                session.server().parameters().getOrDefault("server_version", "").replaceFirst(" .*", ""),
+                values(session, "SELECT name, setting FROM pg_catalog.pg_settings WHERE name IN " + NAMES),
+                values(
+                        session,
+                        "SELECT lower(name), setting FROM pg_catalog.pg_file_settings WHERE lower(name) IN " + NAMES
+                                + " ORDER BY seqno"));
+    }
+
+    private static Map<String, String> values(PostgresConnection session, String sql) {
+        Map<String, String> values = new HashMap<>();
+        await(session.query(sql))
+                .rows()
+                .forEach(row -> values.put(String.valueOf(row.text(0)), String.valueOf(row.text(1))));
+        return values;
+    }
+
+    private String next(String name) {
+        String value =
+                written.getOrDefault(name, running.getOrDefault(name, "")).strip();
+        return value.equals(HIDDEN) ? "" : value;
+    }
+
+    /** Returns the server in a few words. */
+    public String described() {
+        String encryption = running.get("pg_tde.wal_encrypt");
+        return "PostgreSQL " + version
+                + (encryption == null
+                        ? ""
+                        : encryption.equals("on") ? " with pg_tde and encrypted WAL" : " with pg_tde");
+    }
+
+    /** Whether the server archives now, and not only after a restart. */
+    public boolean isArchiving() {
+        return !OFF.contains(running.getOrDefault(MODE, "off"));
+    }
+
+    /**
+     * Returns the settings to change, so that the server archives with a command. An archive_command that runs Tidemark stays.
+     *
+     * @throws RefusedForSafety if something else archives this server's WAL
+     */
+    public Map<String, String> changes(String command) {
+        String present = next(COMMAND);
+        boolean isOurs = present.contains("tidemark") && present.contains("archive-push");
+        if (!next("archive_library").isEmpty() || !isOurs && !PLACEHOLDERS.contains(present)) {
+            throw new RefusedForSafety(
+                    "the server has another archiver, which setup does not replace: "
+                            + (next("archive_library").isEmpty()
+                                    ? COMMAND + " = '" + present + "'"
+                                    : "archive_library = '" + next("archive_library") + "'"),
+                    "to come from pgBackRest, WAL-G or Barman: tidemark config import. If nobody needs that archive any more, empty the setting");
+        }
+        Map<String, String> changes = new LinkedHashMap<>();
+        if (next("wal_level").equalsIgnoreCase("minimal")) {
+            changes.put("wal_level", "replica");
+        }
+        if (next("max_wal_senders").equals("0")) {
+            changes.put("max_wal_senders", "10");
+        }
+        if (OFF.contains(next(MODE).toLowerCase(Locale.ROOT))) {
+            changes.put(MODE, "on");
+        }
+        if (!isOurs) {
+            changes.put(COMMAND, command);
+            if (next("archive_timeout").equals("0")) {
+                changes.put("archive_timeout", "60s");
+            }
+        }
+        return changes;
+    }
+
+    /** Writes settings into postgresql.auto.conf, and reloads. */
+    public static void apply(PostgresConnection session, Map<String, String> changes) {
+        changes.forEach((name, value) -> awaitDone(session.query("ALTER SYSTEM SET " + name + " = E'"
+                + value.replace("\\", "\\\\").replace("'", "''") + "'")));
+        awaitDone(session.query("SELECT pg_catalog.pg_reload_conf()"));
+    }
+}

@@ -1,0 +1,93 @@
+package io.tidemark.pipeline.extras.setup;
+
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.postgres.ConnectionSettings;
+import io.tidemark.pipeline.postgres.RunningServer;
+import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.restore.plan.PatroniSigns;
+import io.tidemark.pipeline.restore.server.StartCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server that {@code setup} works for. It runs on this host, as this user.
+ *
+ * @param connection a connection string that leads to it
+ */
+public record LocalServer(Path dataDirectory, String connection) {
+    /**
+     * Finds the server. Blocks.
+     *
+     * @param named null for the only server that runs
+     * @param connection null for the server's Unix socket
+     */
+    public static LocalServer find(@Nullable Path named, @Nullable String connection) {
+        try {
+            Path data = named == null ? only(ServerSigns.dataDirectories()) : named;
+            requireOwner(data);
+            Map<String, String> address = new HashMap<>(RunningServer.address(data)
+                    .orElseThrow(() -> new UsageError("no server runs in " + data, "start it, and run setup again")));
+            address.put("dbname", "postgres");
+            return new LocalServer(data, connection == null ? ConnectionSettings.text(address) : connection);
+        } catch (IOException e) {
+            throw new UsageError(
+                    "cannot look at the server's data directory: " + SystemWords.of(e), asPostgres("postgres"), e);
+        }
+    }
+
+    private static Path only(SortedSet<Path> running) {
+        if (running.isEmpty()) {
+            throw new UsageError(
+                    "no PostgreSQL server of user " + System.getProperty("user.name") + " runs on this host",
+                    "start the server, and " + asPostgres("postgres"));
+        }
+        if (running.size() > 1) {
+            throw new UsageError(
+                    running.size() + " PostgreSQL servers run on this host",
+                    "choose one: "
+                            + running.stream()
+                                    .map(data -> "--data-directory " + ShellWord.of(data.toString()))
+                                    .collect(Collectors.joining(" or ")));
+        }
+        return running.first();
+    }
+
+    /** The server runs archive_command, so its user must own the keys and the repository. */
+    private static void requireOwner(Path data) throws IOException {
+        if (!Files.getAttribute(data, "unix:uid").equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
+            String owner = Files.getOwner(data).getName();
+            throw new UsageError(
+                    "the server in " + data + " runs as user " + owner
+                            + ", who must own the keys and the configuration",
+                    asPostgres(owner));
+        }
+    }
+
+    private static String asPostgres(String user) {
+        return "run setup as the server's user: sudo -u " + ShellWord.of(user) + " tidemark setup ...";
+    }
+
+    /** Patroni keeps this file in the data directory, and writes PostgreSQL's settings itself. */
+    public boolean isUnderPatroni() {
+        return Files.exists(dataDirectory.resolve(PatroniSigns.FILE));
+    }
+
+    /** Returns the command that restarts the server. */
+    public String restartCommand() {
+        if (isUnderPatroni()) {
+            return "patronictl restart CLUSTER";
+        }
+        return new StartCommand(Path.of("/etc/postgresql"))
+                .debian(dataDirectory)
+                .map(start -> "sudo " + String.join(" ", start.subList(0, start.size() - 1)) + " restart")
+                .orElseGet(() -> "pg_ctl restart -D " + ShellWord.of(dataDirectory.toString()));
+    }
+}

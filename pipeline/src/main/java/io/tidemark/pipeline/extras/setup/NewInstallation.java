@@ -1,0 +1,209 @@
+package io.tidemark.pipeline.extras.setup;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.Names;
+import io.tidemark.pipeline.config.declaration.Setting;
+import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.reading.ConfigurationDraft;
+import io.tidemark.pipeline.extras.migration.NewFile;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.keys.RecoveryKeyPlace;
+import io.tidemark.pipeline.maintenance.keyset.RecoveryKeyPair;
+import io.tidemark.pipeline.stage.SmallFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * The keys and the configuration that {@code setup} makes. Files that exist stay as they are, and the configuration is written last.
+ * So a run that was interrupted is completed by the next one. The methods block.
+ */
+public final class NewInstallation {
+    public static final String SCHEDULE = "30 2 * * *";
+    public static final String WINDOW = "14d";
+
+    private static final String HEADING =
+            "# Written by tidemark setup. `tidemark config reference` explains every setting.\n";
+    private static final int KEY_BYTES = 32;
+
+    /** The server's archive_command does not have the variables of the shell, so their values go into files. */
+    private static final Map<String, String> CREDENTIALS =
+            Map.of("access-key", "AWS_ACCESS_KEY_ID", "secret-key", "AWS_SECRET_ACCESS_KEY");
+
+    private final Path file;
+    private final String cluster;
+    private final ConfigurationDraft draft = new ConfigurationDraft();
+    private final Map<Path, String> credentials = new TreeMap<>();
+
+    /**
+     * @param file where the configuration goes; the keys go beside it
+     * @param given values of {@code --set}, which win over those that are proposed here
+     */
+    public NewInstallation(
+            Path file,
+            String cluster,
+            LocalServer server,
+            RepositoryAddress repository,
+            List<String> given,
+            Map<String, String> environment) {
+        this.file = file;
+        this.cluster = cluster;
+        if (!Names.isName(cluster)) {
+            throw new UsageError(
+                    "--cluster is not the name of a cluster",
+                    "use lower-case letters, digits and hyphens, and begin with a letter");
+        }
+        given.forEach(this::setGiven);
+        String own = "cluster." + cluster + ".";
+        set(own + "data-directory", server.dataDirectory().toString());
+        set(own + "connection", server.connection());
+        set(own + "time-zone", ZoneId.systemDefault().getId());
+        set(own + "backup.schedule", SCHEDULE);
+        if (!draft.hasGroup(own + "retention")) {
+            set(own + "retention.window", WINDOW);
+        }
+        repository.settings().forEach((name, value) -> set("repository." + repository.name() + "." + name, value));
+        if (repository.name().equals("s3")) {
+            takeCredentials(environment);
+        }
+        set("keys.provider.box.file", repositoryKey().toString());
+        set("keys.recipients.0.provider", "box");
+        set("keys.recipients.1.recovery", publicRecoveryKey().toString());
+    }
+
+    private void setGiven(String assignment) {
+        int equals = assignment.indexOf('=');
+        String key = assignment.substring(0, Math.max(0, equals));
+        if (Settings.of(Setting.split(key)).isEmpty()
+                || key.startsWith("keys.provider.")
+                || key.startsWith("keys.recipients.")) {
+            throw new UsageError(
+                    "setup cannot write --set " + key,
+                    "`tidemark config reference` lists the settings. For keys in a KMS, write the configuration yourself: docs/kms.md");
+        }
+        set(key, assignment.substring(equals + 1));
+    }
+
+    private void set(String key, String value) {
+        draft.set(key, value, "").ifPresent(expected -> {
+            throw new UsageError(key + ": expected " + expected);
+        });
+    }
+
+    private void takeCredentials(Map<String, String> environment) {
+        if (draft.has("repository.s3.s3.access-key")
+                || draft.has("repository.s3.s3.profile")
+                || !environment.keySet().containsAll(CREDENTIALS.values())) {
+            return;
+        }
+        if (environment.containsKey("AWS_SESSION_TOKEN")) {
+            throw new UsageError(
+                    "the credentials in the environment are temporary, and archiving would stop when they expire",
+                    "use the instance's role, a profile, or a key without AWS_SESSION_TOKEN");
+        }
+        new TreeMap<>(CREDENTIALS).forEach((setting, variable) -> {
+            credentials.put(file.resolveSibling("s3." + setting), String.valueOf(environment.get(variable)));
+            set("repository.s3.s3." + setting, "file:" + file.resolveSibling("s3." + setting));
+        });
+    }
+
+    public Path repositoryKey() {
+        return file.resolveSibling("box.key");
+    }
+
+    public Path publicRecoveryKey() {
+        return file.resolveSibling("recovery.key.pub");
+    }
+
+    /** Returns the files that get the bucket's credentials. */
+    public Set<Path> credentialFiles() {
+        return Collections.unmodifiableSet(credentials.keySet());
+    }
+
+    public EffectiveConfiguration.Text text() {
+        return new EffectiveConfiguration.Text(file.toString(), HEADING + draft.yaml());
+    }
+
+    /** Fails unless this user may make files in a directory, or may make the directory. */
+    public static void requireWritable(Path directory) {
+        Path existing = directory;
+        while (existing != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            String user = System.getProperty("user.name");
+            throw new UsageError(
+                    "user " + user + " may not write into " + directory,
+                    "sudo install -d -m 0700 -o " + ShellWord.of(user) + " " + ShellWord.of(directory.toString()));
+        }
+    }
+
+    /** Makes a directory that only this user can read, unless it exists. */
+    public static void makeDirectory(Path directory) {
+        try {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            }
+        } catch (IOException e) {
+            throw new StoreFailed("cannot make " + directory + ": " + SystemWords.of(e), e);
+        }
+    }
+
+    /** @param privateRecoveryKey null if the public recovery key exists already */
+    public void makeKeys(@Nullable Path privateRecoveryKey, SecureRandom random, Scheduler files) {
+        makeDirectory(requireNonNull(file.getParent()));
+        byte[] key = new byte[KEY_BYTES];
+        try {
+            random.nextBytes(key);
+            createIfMissing(repositoryKey(), key);
+            for (Map.Entry<Path, String> credential : credentials.entrySet()) {
+                // No configuration names these files yet. An earlier run may have failed with a mistyped key.
+                Files.deleteIfExists(credential.getKey());
+                createIfMissing(credential.getKey(), credential.getValue().getBytes(StandardCharsets.UTF_8));
+            }
+            if (privateRecoveryKey != null) {
+                makeDirectory(requireNonNull(privateRecoveryKey.getParent()));
+                Path made = await(new RecoveryKeyPair(random, files).make(privateRecoveryKey, null))
+                        .publicFile();
+                RecoveryKeyPlace.record(publicRecoveryKey(), privateRecoveryKey);
+                createIfMissing(publicRecoveryKey(), Files.readAllBytes(made));
+            }
+        } catch (IOException e) {
+            throw new StoreFailed("cannot write the keys beside " + file + ": " + SystemWords.of(e), e);
+        } finally {
+            Arrays.fill(key, (byte) 0);
+        }
+    }
+
+    private static void createIfMissing(Path file, byte[] content) throws IOException {
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            SmallFile.createWhole(file, content, "rw-------");
+        }
+    }
+
+    /** Writes the configuration, with the root that {@code init} has made. */
+    public void write(String root) {
+        set("cluster." + cluster + ".root", root);
+        NewFile.write(file, text().content());
+    }
+}

@@ -1,0 +1,82 @@
+package io.tidemark.pipeline.extras.setup;
+
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.failure.UsageError;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The place of a repository as a person types it: a directory, or the URL of a bucket.
+ *
+ * @param settings by their names below {@code repository.<name>}
+ */
+public record RepositoryAddress(String name, Map<String, String> settings) {
+    private static final Pattern URL = Pattern.compile("(?i)([a-z][a-z0-9+.-]*)://([^/]*)/*(.*?)/*");
+
+    public RepositoryAddress {
+        settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+    }
+
+    /** @throws UsageError for a URL that names no known kind of store */
+    public static RepositoryAddress parse(String text, Path workingDirectory) {
+        Matcher url = URL.matcher(text.strip());
+        if (!url.matches()) {
+            if (text.isBlank()) {
+                throw unknown();
+            }
+            return new RepositoryAddress(
+                    "local",
+                    Map.of(
+                            "directory",
+                            workingDirectory.resolve(text).normalize().toString()));
+        }
+        String prefix = url.group(3).isEmpty() ? "" : url.group(3) + "/";
+        return switch (url.group(1).toLowerCase(Locale.ROOT)) {
+            case "s3" -> bucket("s3", "bucket", url.group(2), prefix);
+            case "gs" -> bucket("gcs", "bucket", url.group(2), prefix);
+            case "azure" -> bucket("azure", "container", url.group(2), prefix);
+            default -> throw unknown();
+        };
+    }
+
+    /** The text is not repeated, because a URL may hold a password. */
+    private static UsageError unknown() {
+        return new UsageError(
+                "--repository is neither a directory nor the URL of a bucket",
+                "write /backup/tidemark, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azure://CONTAINER/PREFIX; --endpoint names a store of your own");
+    }
+
+    private static RepositoryAddress bucket(String kind, String word, String bucket, String prefix) {
+        Map<String, String> settings = new TreeMap<>(Map.of(kind + "." + word, bucket));
+        if (!prefix.isEmpty()) {
+            settings.put(kind + ".prefix", prefix);
+        }
+        return new RepositoryAddress(kind, settings);
+    }
+
+    /** Returns the same place with one more setting of its store. */
+    public RepositoryAddress with(String setting, String value) {
+        if (settings.containsKey("directory")) {
+            throw new UsageError("--" + setting + " is for a bucket, and --repository names a directory");
+        }
+        Map<String, String> more = new TreeMap<>(settings);
+        more.put(name + "." + setting, value);
+        return new RepositoryAddress(name, more);
+    }
+
+    /** Whether a configuration has a repository with all these settings, under any name. */
+    public boolean isIn(EffectiveConfiguration configuration) {
+        return configuration.configuration().repositories(List.of()).stream()
+                .anyMatch(repository -> settings.entrySet().stream()
+                        .allMatch(setting -> configuration.lines().stream()
+                                .anyMatch(line ->
+                                        line.key().equals("repository." + repository.name() + "." + setting.getKey())
+                                                && line.value().equals(setting.getValue()))));
+    }
+}
