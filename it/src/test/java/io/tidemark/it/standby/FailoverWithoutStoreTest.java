@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -47,10 +48,11 @@ final class FailoverWithoutStoreTest {
         cluster.initRepositories();
         PostgresServer primary = cluster.newServerWith(ledger);
         PostgresServer streaming = standby("streaming", "primary_conninfo = '" + cluster.connection(primary) + "'");
+        PostgresServer twin = standby("twin", "primary_conninfo = '" + cluster.connection(primary) + "'");
         PostgresServer following = standby("following", "primary_conninfo = ''");
         try (Connection session = primary.connect()) {
             Cluster.await(
-                    session, "SELECT count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming'", "it streams");
+                    session, "SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'", "both stream");
             ledger.write(session, 5);
         }
         Ledger.State streamed = ledger.last().state();
@@ -84,6 +86,8 @@ final class FailoverWithoutStoreTest {
         assertThat(cluster.product().run("check").said())
                 .contains("later commits of timeline 1, which the promoted server has not replayed", "--timeline 1");
 
+        takesTheSameNumber(twin);
+
         try (Connection session = following.connect()) {
             Cluster.text(session, "SELECT pg_promote(false)");
         }
@@ -91,6 +95,21 @@ final class FailoverWithoutStoreTest {
         assertThat(following.lastLog())
                 .contains("TM-ARC-053", "has not streamed", "exit code 205")
                 .doesNotContain("TM-ARC-052");
+    }
+
+    /** A second standby cannot see that timeline 2 exists. Its history file is refused, and check says so. */
+    private void takesTheSameNumber(PostgresServer twin) throws SQLException {
+        try (Connection session = twin.connect()) {
+            Cluster.promote(session);
+            assertThat(Cluster.text(session, "SELECT pg_walfile_name(pg_current_wal_lsn())"))
+                    .startsWith("00000002");
+            Cluster.await(
+                    session,
+                    "SELECT last_failed_wal = '00000002.history' FROM pg_stat_archiver",
+                    "the history file is refused");
+        }
+        twin.stopAtOnce();
+        assertThat(cluster.product().run("check").said()).containsPattern("(WARN|FAIL) +rivals");
     }
 
     /** Starts a standby whose restore_command reaches the bucket through the proxy. */

@@ -250,7 +250,7 @@ final class PatroniNodes implements AutoCloseable {
         return cluster.start(
                 "receive",
                 "--set",
-                "cluster.prod.receive.connection=" + connection("db1") + " host=127.0.0.1,127.0.0.1 port=" + port("db1")
+                "cluster.prod.receive.connection=" + connection("db2") + " host=127.0.0.1,127.0.0.1 port=" + port("db1")
                         + "," + port("db2"));
     }
 

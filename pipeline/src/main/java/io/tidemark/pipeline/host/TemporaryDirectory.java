@@ -16,6 +16,12 @@ public final class TemporaryDirectory {
         return firstWritable(Path.of(System.getProperty("java.io.tmpdir", "/tmp")), INSTEAD);
     }
 
+    /** Returns the directory for files that may be large: the one that TMPDIR names, or else {@link #writable}. */
+    public static Path forLargeFiles() {
+        String named = System.getenv("TMPDIR");
+        return named == null ? writable() : Path.of(named);
+    }
+
     /** Returns the first if none can be written: the error that follows then names the directory that the user knows. */
     static Path firstWritable(Path first, List<Path> others) {
         return Stream.concat(Stream.of(first), others.stream())

@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
@@ -18,13 +19,9 @@ import io.tidemark.pipeline.catalog.names.Inheritance;
 import io.tidemark.pipeline.catalog.names.NameSources;
 import io.tidemark.pipeline.catalog.names.NameSources.Stretch;
 import io.tidemark.pipeline.catalog.names.TableNames;
-import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.sinks.DamagedObject;
-import io.tidemark.sinks.ObjectMissing;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -143,7 +140,10 @@ public final class RowSearch {
     private Inheritance inheritance(Stretch stretch, Set<Long> databases, Set<String> doubts) {
         try {
             return sources.inheritance(stretch, databases);
-        } catch (IntegrityFailed | DamagedObject | ForeignObject | ObjectMissing damaged) {
+        } catch (RuntimeException damaged) {
+            if (!Unreadable.isDamagedOrMissing(damaged)) {
+                throw damaged;
+            }
             doubts.add("the partitions of the table cannot be read from a backup: " + damaged.getMessage());
             return new Inheritance();
         }

@@ -66,8 +66,8 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
             if (parent == null || begun == null || begun.plus(WARNS_FOR).isBefore(clock.instant())) {
                 continue;
             }
-            List<LogSpan> after = LogSpan.between(
-                    system.segments().extent(parent.timeline()).stream().toList(), parent.end(), LogSpan.END, size);
+            List<LogSpan> after =
+                    LogSpan.between(spans(log, system, parent.timeline()), parent.end(), LogSpan.END, size);
             long commits = after.isEmpty() || !isWithoutTarget(repository, system, timeline)
                     ? 0
                     : commits(log, after, parent.end());
@@ -82,6 +82,15 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
                                 + " days after the promotion");
             }
         }
+    }
+
+    /** Streamed WAL counts too. It may hold commits that a synchronous receiver has confirmed. */
+    private static List<LogSpan> spans(ArchivedLog log, Inventory system, TimelineId timeline) {
+        return system.streamed().isEmpty()
+                ? system.segments().extent(timeline).stream().toList()
+                : await(log.spans()).stream()
+                        .filter(span -> span.timeline().equals(timeline))
+                        .toList();
     }
 
     private static boolean isWithoutTarget(Repository repository, Inventory system, TimelineId timeline) {

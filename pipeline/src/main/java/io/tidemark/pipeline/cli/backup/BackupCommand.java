@@ -113,12 +113,12 @@ public final class BackupCommand implements Verb {
         Path source = directory == null ? null : context.workingDirectory().resolve(directory);
         try (OpenedRepositories opened = OpenedRepositories.open(
                 context, context.cluster(), (repository, why) -> leftOut(context, repository, why))) {
-            String spill = System.getenv().get("TMPDIR");
+
             BackupOperation backup = new BackupOperation(
                     context,
                     context.cluster(),
                     opened.all(),
-                    spill == null ? TemporaryDirectory.writable() : Path.of(spill),
+                    TemporaryDirectory.forLargeFiles(),
                     new BackupOperation.Wish(
                             full ? BackupKind.FULL : BackupKind.INCREMENTAL,
                             null,

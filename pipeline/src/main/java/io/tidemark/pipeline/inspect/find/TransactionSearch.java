@@ -7,18 +7,14 @@ import static io.tidemark.pipeline.control.Await.awaitFirst;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.log.TransactionEnd;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
-import io.tidemark.pipeline.failure.ForeignObject;
-import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction.Outcome;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import io.tidemark.sinks.DamagedObject;
-import io.tidemark.sinks.ObjectMissing;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -239,7 +235,10 @@ final class TransactionSearch {
     private RowSearch.Counted counted(TreeSet<Long> xids, Lsn first, Lsn last) {
         try {
             return rows.ofTransaction(xids, first, last);
-        } catch (IntegrityFailed | DamagedObject | ForeignObject | KeysFailed | ObjectMissing unreadable) {
+        } catch (RuntimeException unreadable) {
+            if (!Unreadable.isDamagedOrWithoutKey(unreadable)) {
+                throw unreadable;
+            }
             return new RowSearch.Counted(List.of(), /* isComplete= */ false);
         }
     }

@@ -9,13 +9,13 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
-import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.SegmentJoint;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -177,7 +177,7 @@ final class BranchReading {
         return await(Buffers.used(bytes(behind), buffer -> joint.feed(buffer.nioBuffer()))
                 .takeUntil(fed -> joint.isDecided())
                 .then(Mono.fromSupplier(joint::holds))
-                .onErrorReturn(CatalogReader::isDamage, false));
+                .onErrorReturn(Unreadable::isDamagedOrMissing, false));
     }
 
     private Flux<ByteBuf> bytes(StoredContent content) {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SecondObject;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.log.SegmentEnding;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -15,7 +16,6 @@ import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.StoredContent;
-import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
@@ -81,17 +81,10 @@ public final class CatalogReader {
                                                 ? Mono.fromRunnable(() -> forged.accept(name))
                                                 : Mono.error(why))
                                 .onErrorResume(
-                                        CatalogReader::isDamage, why -> Mono.just(StoredContent.damaged(file, name))),
+                                        Unreadable::isDamagedOrMissing,
+                                        why -> Mono.just(StoredContent.damaged(file, name))),
                         1))
                 .distinct(one -> one.sha256().isEmpty() ? one.object().value() : one.sha256());
-    }
-
-    /** Returns whether the error is about one object, which is missing or cannot be opened. */
-    public static boolean isDamage(Throwable error) {
-        return error instanceof ObjectMissing
-                || error instanceof ForeignObject
-                || error instanceof IntegrityFailed
-                || error instanceof DamagedObject;
     }
 
     /** Emits when an object was written, as the object itself says. */

@@ -10,7 +10,6 @@ import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -82,7 +81,10 @@ record DamageDetour(RestoreRequest request, Draft draft) {
         try {
             awaitDone(Buffers.drained(draft.log().stored().content(segment, draft.segmentSize()))
                     .onErrorComplete(ObjectMissing.class));
-        } catch (IntegrityFailed | ForeignObject corrupt) {
+        } catch (RuntimeException corrupt) {
+            if (!Unreadable.isDamaged(corrupt)) {
+                throw corrupt;
+            }
             throw new IntegrityFailed(
                     "WAL " + segment + " on the way to the target cannot be used: " + corrupt.getMessage(),
                     "tidemark verify --repair takes it from another repository, and tidemark archive-push from a pg_wal that still has it. What lies before"

@@ -2,9 +2,11 @@ package io.tidemark.pipeline.engine.operation.scratch;
 
 import static io.tidemark.pipeline.control.Await.within;
 
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -201,10 +203,16 @@ public final class RehearseOperation {
             boolean plain = request.target().kind() == RecoveryTarget.Kind.LATEST
                     && request.backup() == null
                     && request.timeline() == null
-                    && request.system() == null;
+                    && (request.system() == null || isOwn(request.system()));
             telling = !(failure instanceof UsageError) && (plain || !(failure instanceof RefusedForSafety));
             throw failure;
         }
+    }
+
+    private boolean isOwn(SystemIdentifier system) {
+        Path data = context.cluster().dataDirectory();
+        return data != null
+                && DataDirectorySystem.read(data).filter(system::equals).isPresent();
     }
 
     private static Rehearsal.Measured measured(ScratchCopy.Running running, Instant started) {

@@ -26,7 +26,6 @@ import io.tidemark.pipeline.maintenance.verify.Verify;
 import io.tidemark.pipeline.maintenance.verify.VerifyReport;
 import io.tidemark.pipeline.maintenance.verify.VerifyRequest;
 import io.tidemark.sinks.StoreException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -118,14 +117,14 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     private Verified run(RepositorySettings settings, Wish wish, @Nullable Instant until, Progress progress) {
-        String spill = System.getenv("TMPDIR");
+
         VerifyRequest request = new VerifyRequest(
                 wish.backup(),
                 wish.since(),
                 until,
                 wish.share(),
                 Math.min(MOST_AT_ONCE, context.configuration().limits().workers() + 1),
-                spill == null ? TemporaryDirectory.writable() : Path.of(spill),
+                TemporaryDirectory.forLargeFiles(),
                 wish.digests());
         List<VerifyReport> reports = new ArrayList<>();
         List<Repository> sources = new ArrayList<>();
