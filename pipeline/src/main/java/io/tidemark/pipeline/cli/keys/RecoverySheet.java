@@ -8,7 +8,6 @@ import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
@@ -31,8 +30,7 @@ public final class RecoverySheet {
     private RecoverySheet() {}
 
     /** @param configuration says where the repositories are */
-    public static List<String> lines(
-            InitReport report, EffectiveConfiguration configuration, Installation installation) {
+    public static List<String> lines(InitReport report, EffectiveConfiguration configuration) {
         List<String> lines = new ArrayList<>(List.of("Tidemark recovery sheet", ""));
         lines.add("cluster       " + report.cluster());
         lines.add("uuid          " + report.uuid());
@@ -66,7 +64,7 @@ public final class RecoverySheet {
                 .place();
         lines.addAll(restore(report, first.name(), place, configuration));
         lines.add("");
-        lines.addAll(withoutTidemark(report, place, installation));
+        lines.addAll(withoutTidemark(report, place));
         return lines;
     }
 
@@ -107,21 +105,16 @@ public final class RecoverySheet {
         return lines;
     }
 
-    private static List<String> withoutTidemark(InitReport report, RepositoryPlace place, Installation installation) {
+    private static List<String> withoutTidemark(InitReport report, RepositoryPlace place) {
         List<String> lines = new ArrayList<>(List.of(
-                "To open one object without Tidemark, you need Python 3.11, its package cryptography, and zstd."));
+                "To open one object without Tidemark, you need Python 3.11, its package cryptography, zstd,",
+                "and the script recover.py from Tidemark's package."));
         String root =
                 place instanceof RepositoryPlace.Directory ? ShellWord.of(place.of(report.cluster())) : "/PATH/COPY";
         if (!(place instanceof RepositoryPlace.Directory)) {
             lines.add("First copy " + Printable.of(place.of(report.cluster())) + " into the directory /PATH/COPY.");
         }
-        lines.add("  python3 "
-                + Printable.of(ShellWord.of(installation
-                        .launcher()
-                        .resolveSibling("../recover.py")
-                        .normalize()
-                        .toString()))
-                + " " + Printable.of(root) + " NAME \\");
+        lines.add("  python3 /PATH/recover.py " + Printable.of(root) + " NAME \\");
         lines.add("    --recovery-key /PATH/recovery.key --root " + report.root() + " > OUT");
         return lines;
     }

@@ -83,9 +83,7 @@ public final class InitCommand implements Verb {
                     }
                     warnOfWeakKeyFiles(context);
                 });
-        (json
-                        ? List.of(RecoverySheet.json(report))
-                        : RecoverySheet.lines(report, context.effective(), context.installation()))
+        (json ? List.of(RecoverySheet.json(report)) : RecoverySheet.lines(report, context.effective()))
                 .forEach(out::println);
         if (!json) {
             RecoverySheet.rootLines(report).forEach(out::println);

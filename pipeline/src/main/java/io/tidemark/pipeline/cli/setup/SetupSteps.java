@@ -18,9 +18,9 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.console.Printable;
-import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.LocalServer;
@@ -170,7 +170,7 @@ final class SetupSteps {
 
     void printSheet(InitReport made) {
         out.println();
-        RecoverySheet.lines(made, context.effective(), context.installation()).forEach(out::println);
+        RecoverySheet.lines(made, context.effective()).forEach(out::println);
         out.println();
     }
 

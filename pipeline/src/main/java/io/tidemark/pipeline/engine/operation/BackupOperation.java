@@ -32,6 +32,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;

@@ -6,7 +6,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;

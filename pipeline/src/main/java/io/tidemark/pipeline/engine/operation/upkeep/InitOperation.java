@@ -10,7 +10,7 @@ import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.operation.DataDirectorySystem;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;

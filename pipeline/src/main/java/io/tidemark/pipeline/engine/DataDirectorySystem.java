@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine.operation;
+package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.failure.StoreFailed;
