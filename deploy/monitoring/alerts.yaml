@@ -104,7 +104,7 @@ groups:
             Mostly two servers archive under one name after a failover, or a server was set back in time. Nothing is overwritten, and the refused
             files are kept beside the others.
           action: >-
-            `tidemark daemon status` names the file, `tidemark info` shows which server wrote what; docs/switchover.md says how to go on.
+            `tidemark daemon status` names the file, `tidemark info` shows which server wrote what; docs/branches.md says how to go on.
 
       - alert: TidemarkRepositoryFails
         expr: >-

@@ -41,7 +41,7 @@ public interface ObjectStore {
      *
      * @return one outcome, after the object is durable. Fails with {@link StoreFull}, {@link AccessRefused}, {@link
      *     StoreUnavailable}, {@link StoreUnsuitable}, {@link DamagedObject} (the body has another length than announced, or a
-     *     parent of the name is no directory), or the error of the body
+     *     parent of the name is not a directory), or the error of the body
      */
     Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body);
 
@@ -61,7 +61,7 @@ public interface ObjectStore {
      *
      * @return its bytes in order, in buffers of any size above 0, which the receiver releases; no buffer for an empty object.
      *     Nothing is read without demand. Any number of subscribers may read at once. Fails with {@link ObjectMissing}, {@link
-     *     AccessRefused}, {@link StoreUnavailable} or {@link DamagedObject} (it is no file, or became shorter), perhaps after
+     *     AccessRefused}, {@link StoreUnavailable} or {@link DamagedObject} (it is not a file, or became shorter), perhaps after
      *     some of the bytes. Cancelling closes the source; a buffer that arrives after that has to be released, too
      */
     Flux<ByteBuf> get(ObjectName name);

@@ -14,13 +14,13 @@ final class Base64Text {
         return Base64.getDecoder().decode(text);
     }
 
-    /** @throws IllegalArgumentException if the text is no base64, or has {@code moreThan} bytes or fewer */
+    /** @throws IllegalArgumentException if the text is not base64, or has {@code moreThan} bytes or fewer */
     static void require(String text, int moreThan) {
         byte[] bytes;
         try {
             bytes = decode(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("a recipient's ciphertext is no base64", e);
+            throw new IllegalArgumentException("a recipient's ciphertext is not base64", e);
         }
         if (bytes.length <= moreThan || !encode(bytes).equals(text)) {
             throw new IllegalArgumentException("a recipient's ciphertext is too short, or not the usual base64");

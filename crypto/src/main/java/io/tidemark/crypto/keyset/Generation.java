@@ -115,7 +115,7 @@ public record Generation(int number, String cluster, String commitment, Instant 
         try {
             return Instant.from(TIME.parse(text));
         } catch (DateTimeException e) {
-            throw new MalformedGeneration("generation's field 'created' is no time in UTC with microseconds", e);
+            throw new MalformedGeneration("generation's field 'created' is not a time in UTC with microseconds", e);
         }
     }
 }

@@ -39,7 +39,7 @@ final class StrictJson {
         if (element instanceof JsonObject object) {
             return object;
         }
-        throw fault.apply("JSON value that is no object");
+        throw fault.apply("JSON value that is not an object");
     }
 
     static void requireOnly(JsonObject object, Set<String> known, Fault fault) {
@@ -58,14 +58,14 @@ final class StrictJson {
         if (required(parent, name, fault) instanceof JsonArray array) {
             return array.asList();
         }
-        throw fault.apply("JSON field '" + name + "' is no array");
+        throw fault.apply("JSON field '" + name + "' is not an array");
     }
 
     static String string(JsonObject parent, String name, Fault fault) {
         if (required(parent, name, fault) instanceof JsonPrimitive primitive && primitive.isString()) {
             return primitive.getAsString();
         }
-        throw fault.apply("JSON field '" + name + "' is no string");
+        throw fault.apply("JSON field '" + name + "' is not a string");
     }
 
     static long integer(JsonObject parent, String name, long least, long greatest, Fault fault) {
@@ -76,7 +76,7 @@ final class StrictJson {
                 return value;
             }
         }
-        throw fault.apply("JSON field '" + name + "' is no integer from " + least + " to " + greatest);
+        throw fault.apply("JSON field '" + name + "' is not an integer from " + least + " to " + greatest);
     }
 
     private static JsonElement required(JsonObject parent, String name, Fault fault) {

@@ -61,7 +61,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
      */
     public Lsn alignedDown(long alignment) {
         if (Long.bitCount(alignment) != 1) {
-            throw new IllegalArgumentException("alignment is no power of two: " + alignment);
+            throw new IllegalArgumentException("alignment is not a power of two: " + alignment);
         }
         return new Lsn(value & -alignment);
     }

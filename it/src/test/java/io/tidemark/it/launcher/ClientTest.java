@@ -97,7 +97,7 @@ final class ClientTest {
             Launch.Ended ended = get().run();
 
             assertThat(ended.code()).isEqualTo(205);
-            assertThat(ended.said()).contains("no file with content");
+            assertThat(ended.said()).contains("not a file with content");
             assertThat(daemon.wasAsked()).isTrue();
         }
     }

@@ -35,7 +35,7 @@ final class ShortCommandsTest {
         Launch.Ended ended = Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), arguments.split(" "))
                 .run();
 
-        assertThat(ended.said()).contains(said).doesNotContain("this is a bug", "Error", "is no file with content");
+        assertThat(ended.said()).contains(said).doesNotContain("this is a bug", "Error", "is not a file with content");
         assertThat(ended.code()).as(ended.said()).isEqualTo(code);
     }
 }

@@ -331,7 +331,7 @@ class RecoverTest {
                 .contains("keys/00000005.json is no strict JSON")
                 .contains("keys/00000006.json says that it is another generation")
                 .contains("keys/00000007.json is of format 2")
-                .contains("keys/00000009.json is no regular file");
+                .contains("keys/00000009.json is not a regular file");
     }
 
     @Test

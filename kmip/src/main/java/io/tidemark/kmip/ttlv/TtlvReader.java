@@ -103,7 +103,7 @@ public final class TtlvReader {
             int room = ends[level] - at;
             if (room < Frame.HEADER_BYTES) {
                 throw MalformedMessage.of(
-                        "%d bytes at offset %d are no item: its header alone has %d",
+                        "%d bytes at offset %d are not an item: its header alone has %d",
                         room, offset(), Frame.HEADER_BYTES);
             }
             Tag tag = new Tag(in.getUnsignedMedium(at));

@@ -25,7 +25,7 @@ final class FrameTest {
         assertThatThrownBy(() -> length("485454502F312E31")).hasMessageContaining("tag 0x485454 and type 0x50");
         assertThatThrownBy(() -> length("4200780100000098")).hasMessageContaining("tag 0x420078");
         assertThatThrownBy(() -> length("42007B0800000098")).hasMessageContaining("type 0x08");
-        assertThatThrownBy(() -> length("42007B0100000099")).hasMessageContaining("no multiple of 8");
+        assertThatThrownBy(() -> length("42007B0100000099")).hasMessageContaining("not a multiple of 8");
         assertThatThrownBy(() -> length("42007B0100100000")).hasMessageContaining("1048568 are the most");
         assertThatThrownBy(() -> length("42007B01FFFFFFF8")).hasMessageContaining("announces 4294967288 bytes");
         assertThat(Frame.length(Items.bytes("42007B01000FFFF8"), Tag.RESPONSE_MESSAGE, TtlvLimits.STANDARD))

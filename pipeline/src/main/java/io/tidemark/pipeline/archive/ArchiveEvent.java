@@ -19,7 +19,7 @@ final class ArchiveEvent {
     static final EventKind RIVAL_KEPT = new EventKind(
             "TM-ARC-006",
             Severity.ERROR,
-            "other content is stored under this name, the offered file is kept as a rival");
+            "other content is stored under this name, the offered file is kept as conflicting WAL");
     static final EventKind DAMAGED_RECORD = new EventKind(
             "TM-ARC-007", Severity.WARN, "a WAL record fails its CRC, replay will stop there: take a base backup soon");
     static final EventKind REQUIRED_FAILED = new EventKind("TM-ARC-008", Severity.ERROR, "required repository failed");
@@ -45,7 +45,7 @@ final class ArchiveEvent {
     static final EventKind DELIVERED_PLAIN = new EventKind(
             "TM-ARC-016",
             Severity.WARN,
-            "this server encrypts its WAL, but no range of pg_tde/wal_keys covers the segment: it lies in pg_wal"
+            "this server encrypts its WAL, but no range of pg_tde/wal_keys covers the segment: it is in pg_wal"
                     + " UNENCRYPTED");
     static final EventKind NEWER_SERVER = new EventKind(
             "TM-ARC-017",
@@ -59,7 +59,7 @@ final class ArchiveEvent {
     static final EventKind RIVAL_PASSED = new EventKind(
             "TM-ARC-022",
             Severity.ERROR,
-            "other content is stored under this name: the offered file is kept as a rival, and archiving goes on");
+            "other content is stored under this name: the offered file is kept as conflicting WAL, and archiving goes on");
     static final EventKind LAST_OF_TIMELINE = new EventKind(
             "TM-ARC-023",
             Severity.INFO,

@@ -42,7 +42,7 @@ final class LocalHistories {
         try {
             return TimelineHistory.parse(timeline, text(path));
         } catch (IllegalArgumentException e) {
-            throw new IntegrityFailed(path + " is no timeline history: " + e.getMessage(), e);
+            throw new IntegrityFailed(path + " is not a timeline history: " + e.getMessage(), e);
         }
     }
 

@@ -93,7 +93,7 @@ public record Origin(Path directory, SystemIdentifier system, WalSegmentSize seg
             try {
                 return reading.of(directory);
             } catch (NoSuchFileException e) {
-                throw new UsageError(directory + " is no data directory: it has no " + PgControl.PATH, e);
+                throw new UsageError(directory + " is not a data directory: it has no " + PgControl.PATH, e);
             } catch (IOException e) {
                 throw new PostgresFailed("cannot read " + file + ": " + e, e);
             } catch (IntegrityFailed e) {

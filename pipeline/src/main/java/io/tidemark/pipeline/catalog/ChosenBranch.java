@@ -112,7 +112,7 @@ public record ChosenBranch(
             for (JsonElement entry : fields.array("files")) {
                 Matcher parts = ENTRY.matcher(entry instanceof JsonPrimitive text ? text.getAsString() : "");
                 if (!parts.matches()) {
-                    throw new IllegalArgumentException(where + " has an entry that is no file and its SHA-256");
+                    throw new IllegalArgumentException(where + " has an entry that is not a file and its SHA-256");
                 }
                 contents.put(parts.group(1), parts.group(2));
             }

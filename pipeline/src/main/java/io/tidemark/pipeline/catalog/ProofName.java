@@ -10,7 +10,7 @@ public sealed interface ProofName extends CatalogName.Decision {
         public OfDamage {
             Forms.requireNumber("record of damage", number, 1);
             if (!object.value().startsWith(system + "/")) {
-                throw new IllegalArgumentException(object + " is no object of system " + system);
+                throw new IllegalArgumentException(object + " is not an object of system " + system);
             }
         }
 

@@ -43,7 +43,6 @@ import picocli.CommandLine.ParseResult;
  * start quickly; {@link HandParser} parses their arguments.
  */
 public final class Commands {
-    /** Commands that are planned, but not in this version. */
     private Commands() {}
 
     /** Returns all commands, in the groups and in the order in which the help shows them. */
@@ -116,6 +115,7 @@ public final class Commands {
                 // "tidemark --help backup" shows the help of backup; it does not start a backup.
                 asked = isAnswered(asked) ? asked : result;
             }
+            requireKnownCommand(result);
             RootCommand root = (RootCommand) line.getCommandSpec().userObject();
             Verb verb = verb(result, asked);
             boolean isForAFile =
@@ -137,6 +137,17 @@ public final class Commands {
                     "no file was archived or fetched, because the command has the option --help or --version",
                     "remove that option from archive_command or restore_command");
         };
+    }
+
+    /** picocli overlooks unknown words when it is asked for help, and would show the help of the command before them. */
+    private static void requireKnownCommand(ParseResult result) {
+        List<String> unknown = result.unmatched();
+        if (!result.commandSpec().subcommands().isEmpty()
+                && !unknown.isEmpty()
+                && !unknown.get(0).startsWith("-")) {
+            throw new CommandLine.UnmatchedArgumentException(
+                    result.commandSpec().commandLine(), unknown);
+        }
     }
 
     /** A dry run writes nothing, not even what it has found out about damage. */

@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code completion}: prints the completion script that picocli generates for bash. It also works in zsh. */
 @Command(
         name = "completion",
+        header = "Prints the completion script for a shell.",
         description = "Prints the completion script for a shell.",
         footer = {
             "source <(tidemark completion bash)",

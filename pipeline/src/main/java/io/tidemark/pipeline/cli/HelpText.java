@@ -121,7 +121,7 @@ final class HelpText implements Verb {
                 CommandSpec spec = CommandSpec.forAnnotatedObject(command);
                 CommandSpec known = requireNonNull(byName.get(spec.name())).getCommandSpec();
                 table.addRowValues(
-                        known.name(), String.join(" ", known.usageMessage().description()));
+                        known.name(), String.join(" ", known.usageMessage().header()));
             }
             text.append(title(help, group)).append(table);
         });

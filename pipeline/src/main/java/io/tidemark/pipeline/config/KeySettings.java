@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param recipients in the order of the configuration. The list may be empty for commands that only read; {@code init} requires
  *     at least one
- * @param recoveryKey file with the private half of the recovery key, in PEM; null if the daily keys are available
+ * @param recoveryKey file with the private half of the recovery key, in PEM; null if the repository keys are available
  * @param recoveryPassphrase of that file; null if the file is not encrypted
  * @param memory file in which Tidemark remembers the keyset generations that it has used; null for the default place
  * @param cache for the keys of key servers

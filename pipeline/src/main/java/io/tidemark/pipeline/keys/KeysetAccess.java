@@ -231,7 +231,7 @@ public final class KeysetAccess {
             String where = "no keyset generation of " + store.location() + " can be used: ";
             if (offered == 0) {
                 return new IntegrityFailed(
-                        "no keyset generation lies in keys/ of " + store.location(),
+                        "no keyset generation is in keys/ of " + store.location(),
                         "if the cluster has another repository, `tidemark init` copies them from there");
             }
             for (GenerationProblem problem : problems) {

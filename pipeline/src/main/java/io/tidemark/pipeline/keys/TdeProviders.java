@@ -94,7 +94,7 @@ public final class TdeProviders {
                     trust == null || trust.isEmpty() ? null : path(provider, trust),
                     dataDirectory);
         } catch (IllegalArgumentException noAddress) {
-            throw unusable(provider, "its url is no address", noAddress);
+            throw unusable(provider, "its url is not an address", noAddress);
         }
     }
 

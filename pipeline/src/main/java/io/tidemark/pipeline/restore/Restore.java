@@ -163,7 +163,7 @@ public final class Restore implements AutoCloseable {
         if (request.target() instanceof RecoveryTarget.Time target
                 && target.time().isAfter(clock.instant())) {
             throw new RefusedForSafety(
-                    "the target, " + target.describe(ZoneId.systemDefault()) + ", lies in the future: it is "
+                    "the target, " + target.describe(ZoneId.systemDefault()) + ", is in the future: it is "
                             + TargetTime.setting(clock.instant().truncatedTo(ChronoUnit.SECONDS)) + " now",
                     "a time without a zone is read in this host's: write the zone with it, as +01:00");
         }

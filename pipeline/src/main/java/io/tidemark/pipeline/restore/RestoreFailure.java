@@ -15,7 +15,7 @@ public final class RestoreFailure {
         Throwable reason = cause.getCause() == null ? cause : cause.getCause();
         return new StoreFailed(
                 "cannot write '" + what + "': " + reason,
-                "the restore is unfinished and its directory cannot be started: mend the cause and run it again",
+                "the restore is unfinished and its directory cannot be started: fix the cause and run it again",
                 cause);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 /** Size, time and inode of a file. They differ if another file has taken its name, or if somebody has written to it. */
 public record FileStamp(long sizeBytes, FileTime modified, long device, long inode) {
 
-    /** @throws IOException also if this is no regular file. Links are refused too: PostgreSQL makes none in pg_wal */
+    /** @throws IOException also if this is not a regular file. Links are refused too: PostgreSQL makes none in pg_wal */
     public static FileStamp of(Path path) throws IOException {
         Map<String, Object> found = Files.readAttributes(
                 path, "unix:size,lastModifiedTime,dev,ino,isRegularFile", LinkOption.NOFOLLOW_LINKS);

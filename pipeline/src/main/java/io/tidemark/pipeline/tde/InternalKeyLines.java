@@ -106,7 +106,7 @@ final class InternalKeyLines {
             }
         } catch (IllegalArgumentException refused) {
             new InternalKeys(WalRangeTable.of(ranges), relations).close();
-            throw new IntegrityFailed(where + ": line " + line + " is no internal key of pg_tde");
+            throw new IntegrityFailed(where + ": line " + line + " is not an internal key of pg_tde");
         }
         return new InternalKeys(WalRangeTable.of(ranges), relations);
     }

@@ -39,7 +39,7 @@ final class PageTimelines {
         }
         Optional<Lsn> left = history.endOf(new TimelineId(timeline));
         if (left.isEmpty()) {
-            return page + " " + where + ", which is no ancestor that the history of timeline " + history.timeline()
+            return page + " " + where + ", which is not an ancestor that the history of timeline " + history.timeline()
                     + " names";
         }
         return address.isBefore(left.get())

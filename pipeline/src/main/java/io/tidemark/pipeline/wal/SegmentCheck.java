@@ -286,7 +286,7 @@ public final class SegmentCheck {
         }
         WalSegmentSize size = new WalSegmentSize(bytes);
         if (!name.fits(size)) {
-            throw refused("is no name for a segment of " + bytes + " bytes");
+            throw refused("is not a name for a segment of " + bytes + " bytes");
         }
         segmentSize = size;
         start = name.start(size);

@@ -114,7 +114,7 @@ public record TimelineHistory(TimelineId timeline, List<Ancestor> ancestors) {
      * one entry to the file of the parent. Source: PostgreSQL 17, {@code writeTimeLineHistory} (timeline.c).
      *
      * @param text from which this history was parsed
-     * @return empty for the first timeline, and for one that is no ancestor
+     * @return empty for the first timeline, and for one that is not an ancestor
      */
     public Optional<String> textOf(TimelineId ancestor, String text) {
         Matcher entry =
@@ -134,7 +134,7 @@ public record TimelineHistory(TimelineId timeline, List<Ancestor> ancestors) {
         return Optional.empty();
     }
 
-    /** Returns where an ancestor was left; empty if the timeline is no ancestor. */
+    /** Returns where an ancestor was left; empty if the timeline is not an ancestor. */
     public Optional<Lsn> endOf(TimelineId ancestor) {
         return ancestors.stream()
                 .filter(entry -> entry.timeline().equals(ancestor))

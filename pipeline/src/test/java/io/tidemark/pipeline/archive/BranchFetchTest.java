@@ -40,7 +40,7 @@ final class BranchFetchTest {
     private final byte[] rival = ArchiveBench.segment(SEGMENT, 2);
     private ArchiveBench bench;
 
-    /** The first content is stored; the other one is refused, and kept as a rival. */
+    /** The first content is stored; the other one is refused, and kept as conflicting WAL. */
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         bench = new ArchiveBench(directory.resolve("data")).required("a", store);

@@ -191,7 +191,7 @@ final class ConvertedWalTest {
         repair(Duration.ZERO, RunMode.APPLY);
         String first = asFound().get(0);
         ObjectStore archived = FaultyStore.of(
-                store, Fault.get().named(first).fails(new AccessRefused("it lies in an archive class", null)));
+                store, Fault.get().named(first).fails(new AccessRefused("it is in an archive class", null)));
 
         RepairReport report = repair(archived, bench.server().principals(), DAY);
 

@@ -176,7 +176,7 @@ final class IncrementalBackupTest {
         bench.run();
         bench.shelf("second", new MemoryStore(), Requirement.REQUIRED);
 
-        assertThat(bench.run().whyFull()).contains("is no parent: not every repository has it");
+        assertThat(bench.run().whyFull()).contains("is not a parent: not every repository has it");
     }
 
     @Test
@@ -191,7 +191,7 @@ final class IncrementalBackupTest {
         BackupResult next = bench.run();
 
         assertThat(next.header().backup()).isEqualTo(BackupKind.FULL);
-        assertThat(next.whyFull()).contains(first.header().label() + " is no parent", "lacks 1 of its packs");
+        assertThat(next.whyFull()).contains(first.header().label() + " is not a parent", "lacks 1 of its packs");
     }
 
     @Test

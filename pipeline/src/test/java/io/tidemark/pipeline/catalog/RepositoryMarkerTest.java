@@ -46,8 +46,8 @@ class RepositoryMarkerTest {
                 "'format':1, | `` | no field 'format'",
                 "3f0c9a52 | 3F0C9A52 | cluster",
                 "0123456789abcdef0123456789abcdef | 0123 | repository",
-                "15:00:00.000000Z | 15:00:00Z | no time",
-                "15:00:00.000000Z | 25:00:00.000000Z | no time",
+                "15:00:00.000000Z | 15:00:00Z | not a time",
+                "15:00:00.000000Z | 25:00:00.000000Z | not a time",
                 "} | }{} | no JSON",
                 "{ | [{ | no JSON object"
             })

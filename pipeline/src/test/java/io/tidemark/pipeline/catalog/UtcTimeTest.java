@@ -39,6 +39,6 @@ final class UtcTimeTest {
     void otherForm_isRefused(String text) {
         assertThatThrownBy(() -> UtcTime.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no time: ");
+                .hasMessageContaining("not a time: ");
     }
 }

@@ -42,6 +42,27 @@ final class CommandsTest {
     }
 
     @Test
+    void help_forACommandThatDoesNotExist_fails() {
+        for (String line : List.of("bakup --help", "help bakup", "--help bakup", "keys rotat --help")) {
+            assertThat(failure(line.split(" ")))
+                    .as(line)
+                    .isInstanceOf(UsageError.class)
+                    .hasMessageContaining("nearest: ");
+        }
+    }
+
+    @Test
+    void help_givesEachCommandOneLine() {
+        String help = new HelpText(Commands.commandLine()).text(Ansi.OFF);
+
+        assertThat(help.substring(0, help.indexOf("Options of every command"))
+                        .lines()
+                        .filter(line -> line.startsWith(" ")))
+                .hasSize(Commands.all().values().stream().mapToInt(List::size).sum())
+                .allMatch(line -> line.matches("  [a-z-]+ +[A-Z].*\\."));
+    }
+
+    @Test
     void help_ofEveryCommand_isCompleteAndFitsTheScreen() {
         for (CommandLine line : all(Commands.commandLine())) {
             String name = line.getCommandSpec().qualifiedName();

@@ -178,7 +178,7 @@ class KeysetAccessTest {
 
         assertThatThrownBy(() -> open(cluster.access()))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("no keyset generation lies in keys/");
+                .hasMessageContaining("no keyset generation is in keys/");
     }
 
     @ParameterizedTest

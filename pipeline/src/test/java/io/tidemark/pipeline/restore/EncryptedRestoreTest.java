@@ -477,7 +477,7 @@ final class EncryptedRestoreTest {
         assertThatThrownBy(() -> bench.plan(TdeOrigin.sources(null, Map.of("box", keyFile)), TdeBench.OTHER))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("\"box\" cannot be one of pg_tde's")
-                .hasMessageContaining("is no key ring");
+                .hasMessageContaining("is not a key ring");
     }
 
     @Test

@@ -220,7 +220,7 @@ final class TablespaceTest {
 
         assertThatThrownBy(() -> Running.plan(repository, RestoreRequest.latest(target)))
                 .isInstanceOf(RefusedForSafety.class)
-                .hasMessageContaining("parent is no directory");
+                .hasMessageContaining("parent is not a directory");
     }
 
     @Test

@@ -169,7 +169,7 @@ final class SegmentCheckTest {
         SegmentCheck check = new SegmentCheck(WalFixtures.name(NAME), Extent.WHOLE, SYSTEM, known);
         check.feed(ByteBuffer.wrap(segment));
         assertThat(check.finish().badRecords()).isEmpty();
-        assertThatThrownBy(() -> check(NAME, SYSTEM, segment)).hasMessageContaining("no ancestor");
+        assertThatThrownBy(() -> check(NAME, SYSTEM, segment)).hasMessageContaining("not an ancestor");
         SegmentCheck late = new SegmentCheck(WalFixtures.name(NAME), Extent.WHOLE, SYSTEM, earlier);
         assertThatThrownBy(() -> late.feed(ByteBuffer.wrap(segment))).hasMessageContaining("was left at 2/530000");
     }

@@ -223,7 +223,7 @@ public final class LocalDirectoryStore implements ObjectStore {
             }
             BasicFileAttributes attributes = found.get();
             if (!attributes.isRegularFile()) {
-                throw new DamagedObject("stat " + root.file(name) + ": it is no regular file", null);
+                throw new DamagedObject("stat " + root.file(name) + ": it is not a regular file", null);
             }
             return Optional.of(new StoredObject(
                     name, attributes.size(), attributes.lastModifiedTime().toInstant()));
@@ -263,7 +263,7 @@ public final class LocalDirectoryStore implements ObjectStore {
             throw FileFailure.of("create", root.path(), e);
         }
         if (!Files.isDirectory(root.path())) {
-            throw new StoreUnsuitable("create " + root.path() + ": it exists and is no directory", null);
+            throw new StoreUnsuitable("create " + root.path() + ": it exists and is not a directory", null);
         }
         for (Path directory : made) {
             Path above = directory.getParent();

@@ -85,7 +85,7 @@ final class Reading {
                     root.attributesOf(name).orElseThrow(() -> new NoSuchFileException(file.toString()));
             // Check the type before opening: opening a FIFO would wait for a writer.
             if (!attributes.isRegularFile()) {
-                throw new DamagedObject("read " + file + ": it is no regular file", null);
+                throw new DamagedObject("read " + file + ": it is not a regular file", null);
             }
             FileChannel open = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
             channel = open;

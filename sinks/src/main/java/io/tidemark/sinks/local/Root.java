@@ -74,7 +74,7 @@ final class Root {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (!attributes.isDirectory()) {
-                throw new StoreUnavailable("open " + path + ": the repository's root is no directory", null);
+                throw new StoreUnavailable("open " + path + ": the repository's root is not a directory", null);
             }
             return Objects.requireNonNullElse(attributes.fileKey(), path);
         } catch (NoSuchFileException e) {
@@ -93,7 +93,7 @@ final class Root {
         }
     }
 
-    /** Returns the attributes of a name, or nothing if it does not exist. Fails if a parent of the name is no directory. */
+    /** Returns the attributes of a name, or nothing if it does not exist. Fails if a parent of the name is not a directory. */
     Optional<BasicFileAttributes> attributesOf(ObjectName name) throws IOException {
         for (Path directory = path, way = path.relativize(file(name)); ; ) {
             Path part = directory.resolve(way.getName(0));

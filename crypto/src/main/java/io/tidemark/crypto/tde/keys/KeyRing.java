@@ -43,12 +43,12 @@ public final class KeyRing implements AutoCloseable {
 
     /**
      * @param content the whole file; the caller owns it and wipes it
-     * @throws MalformedKey if this is no key ring of pg_tde; the message quotes no byte of it
+     * @throws MalformedKey if this is not a key ring of pg_tde; the message quotes no byte of it
      */
     public static KeyRing read(byte[] content) {
         if (content.length % RECORD_BYTES != 0) {
-            throw new MalformedKey("key ring of " + content.length + " bytes, which is no multiple of " + RECORD_BYTES
-                    + ": it is cut, or no key ring of pg_tde");
+            throw new MalformedKey("key ring of " + content.length + " bytes, which is not a multiple of "
+                    + RECORD_BYTES + ": it is cut, or no key ring of pg_tde");
         }
         List<KeyRingEntry> entries = new ArrayList<>();
         try {

@@ -88,7 +88,7 @@ class KeyRingTest {
 
         assertThatThrownBy(() -> KeyRing.read(cut))
                 .isInstanceOf(MalformedKey.class)
-                .hasMessageContaining("no multiple of 292");
+                .hasMessageContaining("not a multiple of 292");
     }
 
     @ParameterizedTest

@@ -95,7 +95,7 @@ public record ConnectedSession(
                         .flatMap(found -> Mono.error(new RefusedForSafety(
                                 "tablespace " + found.rows().get(0).text("spcname") + " of "
                                         + sql.server().where()
-                                        + " lies in the data directory (allow_in_place_tablespaces): PostgreSQL "
+                                        + " is in the data directory (allow_in_place_tablespaces): PostgreSQL "
                                         + sql.server().majorVersion() + " would leave it out of the backup",
                                 "move what is in it to another tablespace and drop it, or back up the stopped server's directory"
                                         + " (--from-directory), which has it")));

@@ -233,7 +233,7 @@ public record OnlineServer(
         try {
             return Integer.parseInt(required(name));
         } catch (NumberFormatException e) {
-            throw new PostgresFailed(where + " says " + name + " '" + required(name) + "', which is no number", e);
+            throw new PostgresFailed(where + " says " + name + " '" + required(name) + "', which is not a number", e);
         }
     }
 

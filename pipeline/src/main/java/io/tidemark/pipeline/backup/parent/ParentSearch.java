@@ -130,7 +130,7 @@ public final class ParentSearch {
     }
 
     private static EarlierPages refused(Header header, String why) {
-        return EarlierPages.none("backup " + header.label() + " is no parent: " + why);
+        return EarlierPages.none("backup " + header.label() + " is not a parent: " + why);
     }
 
     private Mono<EarlierPages> read(Header header) {

@@ -46,7 +46,7 @@ public record DataDirectory(
      */
     public static DataDirectory inspect(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new UsageError(directory + " is no directory");
+            throw new UsageError(directory + " is not a directory");
         }
         Path root = directory.toRealPath();
         int postgres = majorVersion(root);
@@ -56,7 +56,7 @@ public record DataDirectory(
         requireVersionsAgree(root, postgres, control);
         Path wal = root.resolve(WAL);
         if (!Files.isDirectory(wal)) {
-            throw new IntegrityFailed(wal + " is no directory, or a link that leads to none");
+            throw new IntegrityFailed(wal + " is not a directory, or a link that leads to none");
         }
         DataDirectory found = new DataDirectory(
                 root,
@@ -92,7 +92,7 @@ public record DataDirectory(
 
     static PgControl readControl(Path root) throws IOException {
         if (!Files.isRegularFile(root.resolve(PgControl.PATH))) {
-            throw new UsageError(root + " is no data directory: " + PgControl.PATH + " is missing");
+            throw new UsageError(root + " is not a data directory: " + PgControl.PATH + " is missing");
         }
         return PgControl.read(root);
     }
@@ -118,11 +118,11 @@ public record DataDirectory(
     private static int majorVersion(Path root) throws IOException {
         Path file = root.resolve("PG_VERSION");
         if (!Files.isRegularFile(file)) {
-            throw new UsageError(root + " is no data directory: PG_VERSION is missing");
+            throw new UsageError(root + " is not a data directory: PG_VERSION is missing");
         }
         String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
         if (!text.matches("[1-9][0-9]{0,2}")) {
-            throw new IntegrityFailed(file + " says '" + text + "', which is no version of PostgreSQL");
+            throw new IntegrityFailed(file + " says '" + text + "', which is not a version of PostgreSQL");
         }
         return Integer.parseInt(text);
     }
@@ -157,7 +157,7 @@ public record DataDirectory(
     private static TablespaceSource tablespace(Path root, Path link, String versionDirectory) throws IOException {
         String name = link.getFileName().toString();
         if (!name.matches("[1-9][0-9]{0,9}") || Long.parseLong(name) > 0xFFFFFFFFL) {
-            throw new RefusedForSafety(link + " is a link that is no tablespace's");
+            throw new RefusedForSafety(link + " is a link that is not a tablespace's");
         }
         Path location;
         try {
@@ -194,7 +194,7 @@ public record DataDirectory(
                     requireNotIn(
                             one.content(),
                             other.content(),
-                            "tablespace " + one.oid() + " lies in tablespace " + other.oid());
+                            "tablespace " + one.oid() + " is in tablespace " + other.oid());
                 }
             }
             FilePath inside = one.inside();
@@ -204,12 +204,12 @@ public record DataDirectory(
             }
         }
         if (walIsLink && wal.startsWith(root)) {
-            throw new RefusedForSafety("pg_wal is a link to " + wal + ", which lies in the data directory itself");
+            throw new RefusedForSafety("pg_wal is a link to " + wal + ", which is in the data directory itself");
         }
     }
 
     private static void requireOutside(TablespaceSource tablespace, Path directory, String what) {
-        requireNotIn(directory, tablespace.content(), what + " lies in tablespace " + tablespace.oid());
+        requireNotIn(directory, tablespace.content(), what + " is in tablespace " + tablespace.oid());
     }
 
     private static void requireNotIn(Path inner, Path outer, String what) {

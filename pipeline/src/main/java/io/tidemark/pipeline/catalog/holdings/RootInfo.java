@@ -156,7 +156,7 @@ public record RootInfo(String cluster, String repository, int generation, List<I
         public WalSegmentName from() {
             WalSegmentName first = refused.first();
             if (first == null) {
-                throw new IllegalStateException("rivals of timeline " + timeline + " without a segment");
+                throw new IllegalStateException("conflicting WAL of timeline " + timeline + " without a segment");
             }
             return first;
         }

@@ -98,7 +98,7 @@ public final class FilePath implements Comparable<FilePath> {
         return isBelow(directory) && lastSlash() == directory.raw.length;
     }
 
-    /** Whether this path lies in the data directory itself. */
+    /** Whether this path is in the data directory itself. */
     public boolean isAtTop() {
         return lastSlash() < 0;
     }

@@ -133,7 +133,7 @@ final class ManifestChecks {
         }
         if (!path.isAtTop() && open.stream().noneMatch(path::isDirectlyBelow)) {
             throw new IllegalArgumentException(
-                    "'" + path + "' lies in no directory of the manifest, or behind a link that is not made again");
+                    "'" + path + "' is in no directory of the manifest, or behind a link that is not made again");
         }
     }
 
@@ -164,7 +164,7 @@ final class ManifestChecks {
             LinkTarget location = tablespaces.get(tablespaceOid(link));
             if (location == null || !location.equals(link.target())) {
                 throw new IllegalArgumentException("'" + link.path() + "' links to '" + link.target()
-                        + "', which is no tablespace of the manifest");
+                        + "', which is not a tablespace of the manifest");
             }
         }
         if (link.isRestored()) {
@@ -179,7 +179,7 @@ final class ManifestChecks {
     private static long tablespaceOid(StoredLink link) {
         String name = link.path().name();
         if (!name.matches("[1-9][0-9]{0,9}")) {
-            throw new IllegalArgumentException("'" + link.path() + "' is no link of a tablespace");
+            throw new IllegalArgumentException("'" + link.path() + "' is not a link of a tablespace");
         }
         return Long.parseLong(name);
     }

@@ -27,7 +27,7 @@ public record ManifestFrames(List<FrameStart> starts) {
 
     public static ManifestFrames read(JsonElement value) {
         if (!value.isJsonArray() || value.getAsJsonArray().size() > MAX_FRAMES) {
-            throw new IllegalArgumentException("field 'frames' is no array of at most " + MAX_FRAMES);
+            throw new IllegalArgumentException("field 'frames' is not an array of at most " + MAX_FRAMES);
         }
         List<FrameStart> starts = new ArrayList<>();
         for (JsonElement row : value.getAsJsonArray()) {

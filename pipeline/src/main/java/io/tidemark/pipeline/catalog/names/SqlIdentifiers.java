@@ -25,7 +25,7 @@ final class SqlIdentifiers {
             StringBuilder part = new StringBuilder();
             at = at < text.length() && text.charAt(at) == '"' ? quoted(text, at + 1, part) : plain(text, at, part);
             if (part.length() == 0) {
-                throw new IllegalArgumentException("'" + text + "' is no name: a part of it is empty");
+                throw new IllegalArgumentException("'" + text + "' is not a name: a part of it is empty");
             }
             parts.add(part.toString());
             at = spaces(text, at);
@@ -33,7 +33,7 @@ final class SqlIdentifiers {
                 return parts;
             }
             if (text.charAt(at) != '.') {
-                throw new IllegalArgumentException("'" + text + "' is no name: '" + text.charAt(at) + "' behind "
+                throw new IllegalArgumentException("'" + text + "' is not a name: '" + text.charAt(at) + "' behind "
                         + quote(part.toString()) + "; a name with such characters stands in double quotes");
             }
             at++;
@@ -52,7 +52,7 @@ final class SqlIdentifiers {
             part.append(text.charAt(at));
             at++;
         }
-        throw new IllegalArgumentException("'" + text + "' is no name: a double quote is not closed");
+        throw new IllegalArgumentException("'" + text + "' is not a name: a double quote is not closed");
     }
 
     private static int plain(String text, int from, StringBuilder part) {

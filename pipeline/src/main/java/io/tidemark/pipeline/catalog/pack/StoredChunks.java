@@ -73,7 +73,10 @@ public final class StoredChunks {
         long claimed = Zstd.getFrameContentSize(frames, at, chunk.storedLength());
         if (claimed != chunk.length()) {
             throw failed(
-                    pack, chunk, claimed < 0 ? "is no frame with a size" : "claims to be " + claimed + " bytes", null);
+                    pack,
+                    chunk,
+                    claimed < 0 ? "is not a frame with a size" : "claims to be " + claimed + " bytes",
+                    null);
         }
         ByteBuffer plain = memory.apply(chunk.length());
         try (ZstdDecompressCtx context = new ZstdDecompressCtx()) {

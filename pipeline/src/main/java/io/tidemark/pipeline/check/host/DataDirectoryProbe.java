@@ -69,7 +69,7 @@ public record DataDirectoryProbe(
         } catch (NoSuchFileException none) {
             report.fail(
                     FailureKind.USAGE,
-                    directory + " is no data directory: it has no " + PgControl.PATH,
+                    directory + " is not a data directory: it has no " + PgControl.PATH,
                     "cluster." + cluster.name() + ".data-directory: what SHOW data_directory says");
         } catch (IOException failure) {
             report.fail(

@@ -102,7 +102,7 @@ public record RivalsProbe(CheckedRepository checked) implements Probe {
     private static String text(RivalWal rivals, @Nullable WalSegmentSize size) {
         return "timeline " + rivals.timeline().number() + " was written twice, from segment " + rivals.from()
                 + (size == null ? "" : " (" + rivals.from().start(size) + ")") + " on: " + side(rivals.stored())
-                + " stored first, " + side(rivals.refused()) + " refused and kept as rivals";
+                + " stored first, " + side(rivals.refused()) + " refused and kept as conflicting WAL";
     }
 
     private static String side(RivalWal.Side side) {

@@ -90,7 +90,8 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
         }
         if (!recipients.isEmpty() && recipients.stream().noneMatch(one -> one.kind() == RecipientKind.RECOVERY)) {
             report.warn(
-                    repository + ": no recovery key among the recipients: if the daily key is lost, so is every backup",
+                    repository
+                            + ": no recovery key among the recipients: if the repository key is lost, so is every backup",
                     "tidemark keys recovery-key --out recovery.key; add `- { recovery: …/recovery.key.pub }` to "
                             + "keys.recipients; tidemark keys rotate");
         }

@@ -29,6 +29,7 @@ import reactor.core.publisher.Mono;
 /** {@code archive-get %f %p}. {@link HandParser} reads its arguments; the annotations are only for the help. */
 @Command(
         name = "archive-get",
+        header = "Fetches one WAL file: the restore_command.",
         description = "Fetches one file out of the nearest repository that has it; PostgreSQL's restore_command.",
         footer = {"restore_command = 'tidemark archive-get %%f %%p'"})
 public final class ArchiveGetCommand implements Verb {
@@ -148,7 +149,7 @@ public final class ArchiveGetCommand implements Verb {
     private FetchRequest request(Origin origin) {
         return new FetchRequest(
                 WalFileName.parse(file)
-                        .orElseThrow(() -> new UsageError("'" + file + "' is no file that PostgreSQL asks for")),
+                        .orElseThrow(() -> new UsageError("'" + file + "' is not a file that PostgreSQL asks for")),
                 Path.of(path),
                 through == null ? null : WalSegmentName.parse(through),
                 branch == null

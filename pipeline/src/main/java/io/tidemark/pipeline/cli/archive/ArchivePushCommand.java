@@ -16,6 +16,7 @@ import reactor.core.publisher.Mono;
 /** {@code archive-push %p}. {@link HandParser} reads its arguments; the annotations are only for the help. */
 @Command(
         name = "archive-push",
+        header = "Archives one WAL file: the archive_command.",
         description = "Stores one segment, history or label file in every repository; PostgreSQL's archive_command.",
         footer = {"archive_command = 'tidemark archive-push %%p'"})
 public final class ArchivePushCommand implements Verb {

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 /** {@code receive}: streams WAL until it is stopped. */
 @Command(
         name = "receive",
+        header = "Streams WAL, for an RPO of a second or of zero.",
         description =
                 "Streams WAL from the primary into the required repositories, so that a lost server costs about a second of commits"
                         + " instead of a whole segment. It runs until it is stopped, follows restarts and promotions, and adds to archive_command, which must stay.",

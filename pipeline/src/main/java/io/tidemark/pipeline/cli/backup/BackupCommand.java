@@ -37,6 +37,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
+        header = "Takes a base backup, which is incremental and restores alone.",
         description =
                 "Takes a base backup of the running server into every repository, or of a stopped data directory.",
         footer = {

@@ -33,6 +33,7 @@ import reactor.core.publisher.Mono;
  */
 @Command(
         name = "check",
+        header = "Checks the server, the keys, the stores and archiving.",
         description =
                 "Looks at everything that archiving, backup and restore need: database, role, settings, keys, stores (with a "
                         + "real put), the round trip of a real WAL segment, clocks, space. One line each, with what to do; "

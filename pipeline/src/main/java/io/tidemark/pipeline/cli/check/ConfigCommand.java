@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
 /** The command {@code config}: shows the configuration in force, describes all settings, and writes a file to start from. */
 @Command(
         name = "config",
+        header = "Shows the configuration, or makes one from a template or another tool.",
         description = "The configuration in force, its reference, a file to start from, and one from another tool.",
         subcommands = {
             ConfigCommand.Show.class,

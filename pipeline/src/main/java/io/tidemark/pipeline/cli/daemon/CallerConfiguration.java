@@ -57,7 +57,7 @@ final class CallerConfiguration {
         } catch (IOException none) {
             return null;
         } catch (InvalidPathException e) {
-            throw new UsageError("the configuration file's name is no path: " + e.getReason(), e);
+            throw new UsageError("the configuration file's name is not a path: " + e.getReason(), e);
         }
     }
 }

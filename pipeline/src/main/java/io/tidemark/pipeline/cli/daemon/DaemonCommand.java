@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "daemon",
+        header = "Serves archive-push and archive-get, and runs the schedules.",
         description = "Stays, and answers archive-push and archive-get in milliseconds, for all clusters of this user. "
                 + "Without it each segment starts a process. Commands start one in the background by themselves; "
                 + "as a service it is always there.",

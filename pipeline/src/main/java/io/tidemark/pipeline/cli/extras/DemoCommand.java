@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 /** {@code demo}: runs the demo, and prints each step while it happens. */
 @Command(
         name = "demo",
+        header = "Shows archiving, backup and recovery on a scratch server.",
         description =
                 "Starts a PostgreSQL server of its own, archives, backs up, destroys data, restores, and compares.",
         footer = {

@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code info}: shows what each repository contains, or the details of one backup. */
 @Command(
         name = "info",
+        header = "Shows the recovery window, the backups and any problems.",
         description =
                 "What the repositories contain: keyset, systems, timelines with their gaps, backups, the moments to which a"
                         + " restore can go, restore points, and problems. With a label, one backup.",

@@ -36,6 +36,7 @@ import reactor.core.publisher.Mono;
 /** The command {@code timeline}: shows what can be recovered, and what happened when. */
 @Command(
         name = "timeline",
+        header = "Shows what can be recovered, timeline by timeline.",
         description =
                 "What can be recovered, timeline by timeline: the moments, gaps, backups, restore points, promotions and key "
                         + "rotations. No server is needed.",

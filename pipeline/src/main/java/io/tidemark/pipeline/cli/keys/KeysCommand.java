@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 /** The command {@code keys}: everything about the keyset of a cluster. */
 @Command(
         name = "keys",
+        header = "Shows and rotates repository keys, and makes a recovery key.",
         description =
                 "The sealing keyset of a cluster: who can open it, a new key, old generations, the recovery key. And which of "
                         + "pg_tde's keys are still needed.",

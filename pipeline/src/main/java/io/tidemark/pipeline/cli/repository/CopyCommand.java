@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 /** The command {@code copy}: copies to one repository what another one has and it lacks. */
 @Command(
         name = "copy",
+        header = "Fills a repository from another one.",
         description =
                 "Fills a repository from another one of the same cluster, never from pg_wal: keyset generations, WAL, backups, holds. "
                         + "Every object is checked on the way, nothing is overwritten, and a run that was interrupted goes "

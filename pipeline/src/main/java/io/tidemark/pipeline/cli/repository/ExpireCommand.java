@@ -31,9 +31,10 @@ import picocli.CommandLine.Option;
 /** The command {@code expire}: removes what no rule of the retention policy keeps, after a grace time. */
 @Command(
         name = "expire",
+        header = "Removes the backups and the WAL that the retention does not keep.",
         description =
                 "Removes the backups and the WAL that no rule of cluster.<name>.retention keeps, and says why each backup"
-                        + " stays or goes. What has expired stays whole for the time of grace (retention.grace), and can"
+                        + " stays or goes. What has expired stays whole for the grace period (retention.grace), and can"
                         + " be brought back until then. A repository may have rules of its own, repository.<name>.retention."
                         + " Without a rule nothing is ever deleted. Needs the permission to"
                         + " delete; objects that the store refuses to delete are listed.",
@@ -141,7 +142,7 @@ public final class ExpireCommand implements Verb {
         }
         if (reports.stream().allMatch(report -> report.standing() == Standing.REMOVED)) {
             throw new RefusedForSafety(
-                    "backup " + label + " was removed: its time of grace had passed",
+                    "backup " + label + " was removed: its grace period had passed",
                     "another repository, or another version of the bucket's objects, may still have it");
         }
         for (HoldReport report : reports) {

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** The command {@code init}: creates the cluster's root in each repository, and prints the recovery sheet. */
 @Command(
         name = "init",
+        header = "Creates the repositories of a configuration, and prints the recovery sheet.",
         description =
                 "Makes a cluster's root in each repository: marker, keyset, a probe of the store. Run again, it completes "
                         + "what is missing. Prints the recovery sheet.",
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class InitCommand implements Verb {
     @Option(
             names = "--without-recovery-key",
-            description = "Go on without a recovery key: if the daily keys are lost, so is every backup.")
+            description = "Go on without a recovery key: if the repository keys are lost, so is every backup.")
     boolean withoutRecoveryKey;
 
     @Option(

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** The command {@code repair}: removes what interrupted runs have left. */
 @Command(
         name = "repair",
+        header = "Removes what interrupted runs have left.",
         description =
                 "Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs of"
                         + " backups whose deadline is past. WAL that was archived encrypted, because pg_tde's principal"

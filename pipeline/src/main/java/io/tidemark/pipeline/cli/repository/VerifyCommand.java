@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** The command {@code verify}: reads back everything that restores need. */
 @Command(
         name = "verify",
+        header = "Reads backups and WAL back, and finds corruption.",
         description =
                 "Reads back everything that the kept backups and the WAL after them need, and checks every byte and every WAL record."
                         + " It says which backups and times are lost, and ends with 4 if anything is damaged. The repository remembers the damage, so that"

@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
 /** The command {@code extract}: writes tables, as they were at a target, into a file. */
 @Command(
         name = "extract",
+        header = "Gets one table back into a file.",
         description =
                 "Gets a table back: restores its database in a scratch directory, and writes the table into a file.",
         footer = {

@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 /** The commands that Patroni runs. Each is a {@code restore} that takes Patroni's own arguments. */
 @Command(
         name = "patroni",
+        header = "Makes a replica or bootstraps a cluster, as Patroni's method.",
         description = "The methods with which Patroni makes a replica, or bootstraps its cluster, from a backup.",
         subcommands = {PatroniCommand.Replica.class, PatroniCommand.Bootstrap.class})
 public final class PatroniCommand {

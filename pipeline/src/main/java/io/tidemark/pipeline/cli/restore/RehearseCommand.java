@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
 /** The command {@code rehearse}: proves that a restore works, and measures it. */
 @Command(
         name = "rehearse",
+        header = "Tests a restore in a scratch directory, and measures RPO and RTO.",
         description =
                 "Restores into a scratch directory, starts PostgreSQL there, checks the copy, measures RPO and RTO, and cleans up.",
         footer = {

@@ -46,6 +46,7 @@ import picocli.CommandLine.Option;
 /** The command {@code restore}: prints the plan, and then makes a data directory in which PostgreSQL can start. */
 @Command(
         name = "restore",
+        header = "Restores the latest state, a point in time (PITR), or a standby.",
         description = "Plans and makes a data directory that recovers to a target when PostgreSQL starts on it.",
         footer = {
             "tidemark restore --in-place --dry-run                         the plan only; the server may run",

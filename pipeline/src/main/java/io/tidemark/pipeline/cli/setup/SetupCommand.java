@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
 /** {@code setup}: leads from a running server to its first backup. Each run does what is still missing. */
 @Command(
         name = "setup",
+        header = "Sets up keys, configuration, repository and archiving for this server.",
         description =
                 "Sets up backups for the server on this host: keys, configuration, repository and archiving. It shows its plan and asks."
                         + " It replaces no key and no other archiver, and restarts nothing. Run it again after the restart: it then checks, and takes the first backup.",

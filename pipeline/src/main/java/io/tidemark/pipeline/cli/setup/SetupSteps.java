@@ -97,7 +97,7 @@ final class SetupSteps {
     List<Path> directories() {
         if (repositoryDirectories().anyMatch(directory -> directory.startsWith(server.dataDirectory()))) {
             throw new UsageError(
-                    "the repository would lie in the data directory, and be lost with it",
+                    "the repository would be in the data directory, and be lost with it",
                     "choose a directory on another disk, or a bucket");
         }
         return Stream.concat(
@@ -212,7 +212,7 @@ final class SetupSteps {
                         finding -> finding.probe().equals("schedule")
                                 || !hasBackup && finding.probe().equals("restore"));
         if (checked != ExitCode.DONE) {
-            line("next", "mend what has failed, and run " + command("setup") + " again");
+            line("next", "fix what has failed, and run " + command("setup") + " again");
             return checked;
         }
         if (!hasBackup) {

@@ -28,7 +28,7 @@ public final class OptionText {
         try {
             return workingDirectory.resolve(text).normalize();
         } catch (InvalidPathException e) {
-            throw new UsageError(option + " '" + text + "' is no path: " + e.getReason(), e);
+            throw new UsageError(option + " '" + text + "' is not a path: " + e.getReason(), e);
         }
     }
 }

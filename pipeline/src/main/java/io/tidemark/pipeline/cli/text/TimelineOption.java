@@ -33,7 +33,7 @@ public final class TimelineOption {
         }
         if (!text.matches("[0-9]{1,10}")) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no timeline: expected a number such as 3, a file name's 00000003" + others);
+                    "'" + text + "' is not a timeline: expected a number such as 3, a file name's 00000003" + others);
         }
         return TimelineId.of(Long.parseLong(text));
     }

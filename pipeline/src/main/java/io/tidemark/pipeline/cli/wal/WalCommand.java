@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "wal",
+        header = "Finds events in archived WAL, lists gaps, and shows records.",
         description =
                 "Archived WAL: find events, list missing segments, show records, and decrypt segments that were stored while pg_tde's key was not available.",
         subcommands = {WalFindCommand.class, WalGapsCommand.class, WalInspectCommand.class, WalConvertCommand.class})

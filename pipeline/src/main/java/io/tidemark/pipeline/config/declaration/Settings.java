@@ -158,14 +158,14 @@ public final class Settings {
             null,
             Disclosure.NOT_IN_ERRORS,
             "The public half of a recovery key. Its private half is kept in a safe. `keys recovery-key` creates the pair.",
-            "/etc/tidemark/recovery.pub");
+            "/etc/tidemark/recovery.key.pub");
 
     public static final Setting<Path> RECOVERY_KEY = new Setting<>(
             "keys.recovery-key",
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "The private half of the recovery key, taken out of its safe. It opens the keyset if the daily keys are lost. Give it on the"
+            "The private half of the recovery key, taken out of its safe. It opens the keyset if the repository keys are lost. Give it on the"
                     + " command line of a restore; it works only together with cluster.<name>.root.",
             "/run/safe/recovery.pem");
 

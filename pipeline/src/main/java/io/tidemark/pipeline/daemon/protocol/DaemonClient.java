@@ -128,7 +128,7 @@ public final class DaemonClient {
                 try {
                     return Optional.of(new CallOutcome.Ended(Integer.parseInt(rest)));
                 } catch (NumberFormatException e) {
-                    throw new IOException("an exit code that is no number: " + rest, e);
+                    throw new IOException("an exit code that is not a number: " + rest, e);
                 }
             }
             default -> {

@@ -68,7 +68,7 @@ public record SocketPlace(Path directory) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
-            throw new UsageError("the place of the daemon's socket is no path: " + e.getReason(), e);
+            throw new UsageError("the place of the daemon's socket is not a path: " + e.getReason(), e);
         }
     }
 

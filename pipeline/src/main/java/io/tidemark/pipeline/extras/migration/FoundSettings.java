@@ -118,7 +118,7 @@ final class FoundSettings {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {
-                throw new UsageError(file + " is longer than " + MOST_BYTES + " bytes, so it is no configuration");
+                throw new UsageError(file + " is longer than " + MOST_BYTES + " bytes, so it is not a configuration");
             }
             return bytes;
         }

@@ -83,7 +83,7 @@ public final class KeyDirectory {
             Path deeper = path.resolve(TdeFiles.DIRECTORY);
             throw new KeysFailed(
                     Reason.ABSENT,
-                    path + (Files.isDirectory(path) ? " holds no key of pg_tde" : " is no directory"),
+                    path + (Files.isDirectory(path) ? " holds no key of pg_tde" : " is not a directory"),
                     Files.isDirectory(deeper)
                             ? "name " + deeper
                             : "name the " + TdeFiles.DIRECTORY + " of the server that wrote the data, or a copy of it",

@@ -119,7 +119,7 @@ public record ProviderChange(
         return proven;
     }
 
-    /** Refuses a file that is no key ring. If the file cannot be read, the search for the keys gives a better error. */
+    /** Refuses a file that is not a key ring. If the file cannot be read, the search for the keys gives a better error. */
     private static void requireRing(Path file) {
         long length;
         try {
@@ -128,7 +128,7 @@ public record ProviderChange(
             return;
         }
         if (length > 0 && !KeyRing.canHave(length)) {
-            throw new UsageError(file + " is no key ring", "pg_tde reads key rings, not files of one key");
+            throw new UsageError(file + " is not a key ring", "pg_tde reads key rings, not files of one key");
         }
     }
 

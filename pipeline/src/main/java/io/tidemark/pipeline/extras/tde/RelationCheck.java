@@ -86,7 +86,7 @@ public final class RelationCheck {
         try {
             control = PgControl.read(dataDirectory);
         } catch (NoSuchFileException e) {
-            throw new UsageError(dataDirectory + " is no data directory: it has no " + PgControl.PATH, e);
+            throw new UsageError(dataDirectory + " is not a data directory: it has no " + PgControl.PATH, e);
         }
         if (control.blockSize() != PageReview.PAGE_BYTES) {
             throw new NotInThisVersion(dataDirectory + " has pages of " + control.blockSize() + " bytes, supported are "

@@ -86,7 +86,7 @@ public final class RelationOpening {
 
         static Reading of(Path file, RelationSegment relation, @Nullable InternalKey key) {
             if (!Files.isRegularFile(file)) {
-                throw new UsageError(file + " is no file");
+                throw new UsageError(file + " is not a file");
             }
             try {
                 return new Reading(file, relation, key, new FileInputStream(file.toFile()));

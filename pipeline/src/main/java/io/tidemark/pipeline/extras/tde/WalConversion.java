@@ -72,7 +72,7 @@ public final class WalConversion {
             if (name instanceof WalFileName.Partial partial) {
                 return partial.name();
             }
-            throw new UsageError(name + " is no segment: pg_tde does not encrypt such files");
+            throw new UsageError(name + " is not a segment: pg_tde does not encrypt such files");
         }
 
         private Extent extent() {
@@ -81,7 +81,7 @@ public final class WalConversion {
 
         private WalSegmentSize size() throws IOException {
             if (!Files.isRegularFile(file)) {
-                throw new UsageError(file + " is no file");
+                throw new UsageError(file + " is not a file");
             }
             long bytes = Files.size(file);
             if (!WalSegmentSize.isPossible(bytes) || !segment().fits(new WalSegmentSize((int) bytes))) {

@@ -17,7 +17,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Gives decrypted WAL to a command through a pipe, and checks that the command has read all of it. Some copy programs end with
- * 0 without reading a pipe: they make another pipe, or skip everything that is no regular file.
+ * 0 without reading a pipe: they make another pipe, or skip everything that is not a regular file.
  */
 final class FeedByPipe implements ArchiveWrapper.Feeding {
     /**

@@ -96,7 +96,7 @@ public final class RestoreWrapper {
     private static Answer answered(int status, Path path) throws IOException {
         if (status == 0) {
             if (!Files.isRegularFile(path) || Files.size(path) == 0) {
-                throw new IntegrityFailed("the command ended with 0, but " + path + " is no file with content");
+                throw new IntegrityFailed("the command ended with 0, but " + path + " is not a file with content");
             }
             return Answer.RESTORED;
         }

@@ -128,7 +128,7 @@ final class KeySearch {
                 throw new KeysFailed(
                         Reason.WRONG,
                         KeyReading.identified(reference.key(), id).described() + " has check value " + key.check()
-                                + ", wanted is " + expected,
+                                + ", expected " + expected,
                         "was it replaced or re-keyed at the server? Then the new key has the name, and the old one can "
                                 + "still be found by its identifier",
                         null);
@@ -218,7 +218,7 @@ final class KeySearch {
         String there = candidates.size() + " keys of the name \"" + reference.key() + "\": " + some(found);
         CheckValue expected = reference.check();
         if (expected != null) {
-            return new KeysFailed(Reason.WRONG, there + "; wanted is check value " + expected, null, null);
+            return new KeysFailed(Reason.WRONG, there + "; expected check value " + expected, null, null);
         }
         long tried = candidates.stream().filter(one -> one.check() != null).count();
         return reference.proof() == null

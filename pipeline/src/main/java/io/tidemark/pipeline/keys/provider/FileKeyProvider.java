@@ -89,7 +89,7 @@ public final class FileKeyProvider implements KeyProvider {
             key.close();
             throw new KeysFailed(
                     Reason.WRONG,
-                    place() + " holds the key with check value " + key.check() + ", wanted is " + expected,
+                    place() + " holds the key with check value " + key.check() + ", expected " + expected,
                     "is it the key file of this cluster?",
                     null);
         }
@@ -121,7 +121,7 @@ public final class FileKeyProvider implements KeyProvider {
                     .orElseThrow(() -> new KeysFailed(
                             Reason.WRONG,
                             place() + " holds " + reference.described() + " with check value " + checks(hits)
-                                    + ", wanted is " + expected,
+                                    + ", expected " + expected,
                             "is it the key ring of this cluster?",
                             null));
         }

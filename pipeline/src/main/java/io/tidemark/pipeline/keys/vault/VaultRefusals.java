@@ -147,7 +147,7 @@ final class VaultRefusals {
     KeysFailed otherKey(KeyReference reference, FetchedKey found, CheckValue expected) {
         return failed(
                 Reason.WRONG,
-                reference.described() + " has check value " + found.check() + ", wanted is " + expected
+                reference.described() + " has check value " + found.check() + ", expected " + expected
                         + (found.id() == null ? "" : ": it is version " + found.id()),
                 "was the key replaced? `vault kv get -version=N` shows older versions");
     }

@@ -50,7 +50,7 @@ final class VaultToken {
             }
             return token;
         } catch (CharacterCodingException noText) {
-            throw new KeysFailed("token file " + file + " is no text in UTF-8 or UTF-16", noText);
+            throw new KeysFailed("token file " + file + " is not text in UTF-8 or UTF-16", noText);
         } finally {
             Arrays.fill(content, (byte) 0);
             Arrays.fill(line, '\0');

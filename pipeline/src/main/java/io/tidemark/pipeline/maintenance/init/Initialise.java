@@ -70,7 +70,7 @@ public final class Initialise {
         this.random = random;
     }
 
-    /** Whether the keyset must have a recovery key, which still opens it after the daily keys are lost. */
+    /** Whether the keyset must have a recovery key, which still opens it after the repository keys are lost. */
     public enum RecoveryKey {
         REQUIRED,
         WAIVED
@@ -185,7 +185,7 @@ public final class Initialise {
         if (recoveryKey == RecoveryKey.REQUIRED
                 && maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.RECOVERY)) {
             throw new UsageError(
-                    "no recovery key is configured: if the daily keys are lost, so is every backup",
+                    "no recovery key is configured: if the repository keys are lost, so is every backup",
                     "make one with `tidemark keys recovery-key --out FILE` and name its public half with "
                             + "`- { recovery: FILE.pub }` in keys.recipients; --without-recovery-key goes on without");
         }

@@ -179,7 +179,7 @@ public final class KeysetRotation {
                     "generation " + before.number()
                             + " has a recovery key among its recipients, keys.recipients has none",
                     "name its public half in keys.recipients; --without-recovery-key goes on without, and then the loss "
-                            + "of the daily keys is the loss of what is sealed from now on");
+                            + "of the repository keys is the loss of what is sealed from now on");
         }
         if (maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.DAILY)) {
             throw new UsageError(

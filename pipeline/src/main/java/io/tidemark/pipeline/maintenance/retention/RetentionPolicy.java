@@ -135,7 +135,7 @@ public final class RetentionPolicy {
         Map<SystemIdentifier, DatedBackup> last = new TreeMap<>();
         for (DatedBackup backup : backups) {
             if (isOfTheFuture(backup, now)) {
-                reasons.add(backup, "its time lies in the future: " + words(backup.stopped()));
+                reasons.add(backup, "its time is in the future: " + words(backup.stopped()));
             }
             last.merge(backup.system(), backup, (a, b) -> DatedBackup.BY_WAL.compare(a, b) < 0 ? b : a);
         }

@@ -15,7 +15,7 @@ public record BranchName(String file, String digest) {
     private static final Pattern NAME = Pattern.compile("([0-9A-F]{24}|[0-9A-F]{8}\\.history)\\.([0-9a-f]{8,64})");
     private static final int DIGITS = 16;
 
-    /** @throws UsageError if the text is no name of a branch */
+    /** @throws UsageError if the text is not a name of a branch */
     public static BranchName parse(String text) {
         Matcher parts = NAME.matcher(text);
         if (!parts.matches()) {

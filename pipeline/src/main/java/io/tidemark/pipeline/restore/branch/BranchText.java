@@ -88,7 +88,7 @@ final class BranchText {
                         last.level().start().distanceFrom(first.level().start()), size.bytes())
                 + 1;
         StringBuilder line = new StringBuilder(first.content().name().toString());
-        line.append(first.content().isRival() ? ": refused, and kept as a rival; " : ": stored first; ");
+        line.append(first.content().isRival() ? ": refused, and kept as conflicting WAL; " : ": stored first; ");
         line.append(segments)
                 .append(
                         segments == 1

@@ -37,7 +37,7 @@ public final class TargetDirectory {
             Path parent = wanted.getParent();
             if (parent == null || !Files.isDirectory(parent)) {
                 throw new RefusedForSafety(
-                        "cannot restore to '" + wanted + "': its parent is no directory",
+                        "cannot restore to '" + wanted + "': its parent is not a directory",
                         "make the parent directory first");
             }
             return parent.toRealPath().resolve(wanted.getFileName());
@@ -57,7 +57,7 @@ public final class TargetDirectory {
             return DirectoryState.FRESH;
         }
         if (!Files.isDirectory(directory)) {
-            throw new RefusedForSafety("'" + directory + "' is no directory");
+            throw new RefusedForSafety("'" + directory + "' is not a directory");
         }
         requireNoServer(directory, OldCluster.NOTHING_SAID);
         Optional<String> entry = RenamedCluster.firstEntry(directory);

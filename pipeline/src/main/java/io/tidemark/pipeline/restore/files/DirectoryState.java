@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.files;
 
-/** What lies in the data directory, and so how the restore treats it. */
+/** What is in the data directory, and so how the restore treats it. */
 public enum DirectoryState {
     /**
      * Nothing, or a cluster that is renamed before. If a file exists all the same, somebody else has written it, and the

@@ -160,7 +160,7 @@ public final class SafeDirectory {
         return permissions;
     }
 
-    /** @throws IOException if the file exists already, or if a part of the path is no directory */
+    /** @throws IOException if the file exists already, or if a part of the path is not a directory */
     OpenFile create(FilePath path) throws IOException {
         return gate.through(() -> opened(path, start == DirectoryState.FRESH ? NEW : OVER));
     }
@@ -316,7 +316,7 @@ public final class SafeDirectory {
         for (int i = 0; i < relative.getNameCount() - 1; i++) {
             at = at.resolve(relative.getName(i));
             if (!Files.isDirectory(at, LinkOption.NOFOLLOW_LINKS)) {
-                throw new IOException("'" + at + "' is no directory of this restore");
+                throw new IOException("'" + at + "' is not a directory of this restore");
             }
         }
     }

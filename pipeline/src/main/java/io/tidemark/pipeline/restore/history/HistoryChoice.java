@@ -84,7 +84,7 @@ public final class HistoryChoice {
     }
 
     private static String line(StoredContent content) {
-        return content.name() + (content.isRival() ? ": refused, and kept as a rival" : ": stored first")
+        return content.name() + (content.isRival() ? ": refused, and kept as conflicting WAL" : ": stored first")
                 + ", archived by node " + content.node()
                 + (content.written() == null ? "" : " at " + TargetTime.setting(content.written()));
     }

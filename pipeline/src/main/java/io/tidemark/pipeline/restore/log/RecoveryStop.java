@@ -62,7 +62,7 @@ public record RecoveryStop(
         if (avoided != null) {
             notes.add(
                     "a database was being dropped at the target, and was invalid already: recovery stops before that, at "
-                            + avoided.lsn() + ". No commit lies in between");
+                            + avoided.lsn() + ". No commit is in between");
         }
         if (invalid != null) {
             notes.add(invalid.text() + ". That database can only be dropped; --lsn " + invalid.lsn()

@@ -95,7 +95,7 @@ public final class PlacesPlanner {
             Path parent = wanted.getParent();
             if (parent == null || !Files.isDirectory(parent)) {
                 throw new RefusedForSafety(
-                        "'" + what + "' goes to '" + wanted + "', whose parent is no directory",
+                        "'" + what + "' goes to '" + wanted + "', whose parent is not a directory",
                         "make it (is a file system not mounted?), or say where it shall go: --tablespace-map " + wanted
                                 + "=DIR");
             }

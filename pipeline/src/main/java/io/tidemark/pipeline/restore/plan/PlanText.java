@@ -58,7 +58,7 @@ public final class PlanText {
                     + (place.directory().equals(place.origin()) ? "" : " (was " + place.origin() + ")"));
         }
         if (plan.places().at(RestoredPaths.WAL).isEmpty()) {
-            lines.add("            pg_wal lies in it; --tablespace-map pg_wal=DIR puts it on a disk of its own");
+            lines.add("            pg_wal is in it; --tablespace-map pg_wal=DIR puts it on a disk of its own");
         }
         lines.add("settings    in postgresql.auto.conf:");
         plan.settings().forEach(setting -> lines.add("            " + setting.line()));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param draft the first half of the plan: backup, timelines and WAL
  * @param survey what the manifest of the backup says
  * @param places the directories that the files go to
- * @param start how the restore treats what lies in the data directory
+ * @param start how the restore treats what is in the data directory
  * @param repositories the names of the repositories that {@code restore_command} will ask for WAL
  * @param settings what the restore writes into {@code postgresql.auto.conf}
  * @param notes what the user should know before the restore begins

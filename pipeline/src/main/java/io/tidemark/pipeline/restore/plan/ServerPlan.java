@@ -227,7 +227,7 @@ final class ServerPlan {
             // without this setting recovery ends in a panic. PostgreSQL 17, CheckTablespaceDirectory (xlogrecovery.c)
             settings.add(new ServerSetting("allow_in_place_tablespaces", "on"));
             notes.add(
-                    "tablespaces lie in the data directory: PostgreSQL will warn of unexpected directories in pg_tblspc, and its hint"
+                    "tablespaces are in the data directory: PostgreSQL will warn of unexpected directories in pg_tblspc, and its hint"
                             + " says to remove them; do not remove them, they hold tables");
         }
         notes.addAll(contents.databases().notes());

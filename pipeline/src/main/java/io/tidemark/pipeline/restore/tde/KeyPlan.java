@@ -62,7 +62,7 @@ public record KeyPlan(
         List<String> notes = new ArrayList<>(keys.remarks());
         if (wal == WalOnDisk.PLAIN_AS_ASKED) {
             notes.add(
-                    "--plain-wal: the origin encrypted its WAL, and what is replayed of it will lie in pg_wal UNENCRYPTED, rows"
+                    "--plain-wal: the origin encrypted its WAL, and what is replayed of it will be in pg_wal UNENCRYPTED, rows"
                             + " of encrypted tables too, until the checkpoints after the promotion have removed it; new WAL is"
                             + " encrypted if pg_tde.wal_encrypt is on");
         }

@@ -37,7 +37,7 @@ final class ProviderForServer {
     private static Options ring(FromFile file) {
         long length = length(file);
         if (length == 0 || !KeyRing.canHave(length)) {
-            throw refused(file, file.file() + " is no key ring", "pg_tde reads key rings, not files of one key");
+            throw refused(file, file.file() + " is not a key ring", "pg_tde reads key rings, not files of one key");
         }
         return new FileOptions(file.file().toString());
     }

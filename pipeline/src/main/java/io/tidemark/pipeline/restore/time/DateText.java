@@ -45,7 +45,7 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
         return found == null ? today : found.apply(today);
     }
 
-    /** @throws DateTimeException if the text is no date, or can be read in several ways */
+    /** @throws DateTimeException if the text is not a date, or can be read in several ways */
     static DateText find(String given) {
         String text = given.replaceAll(" +", " ");
         Matcher weekday = WEEKDAY.matcher(text);
@@ -54,7 +54,7 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
         }
         DateText date = dated(without(text, weekday));
         if (date.isMissing()) {
-            throw new DateTimeException("'" + weekday.group() + "' alone is no date: write the date");
+            throw new DateTimeException("'" + weekday.group() + "' alone is not a date: write the date");
         }
         String name = weekday.group(1);
         return new DateText(today -> onWeekday(date.day(today), name), date.rest());
@@ -132,7 +132,7 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
         if (readings.size() != 1) {
             throw new DateTimeException("'" + date.group() + "' "
                     + (readings.isEmpty()
-                            ? "is no date"
+                            ? "is not a date"
                             : "is " + readings.get(0) + " for some and " + readings.get(1)
                                     + " for others: write the one that you mean so"));
         }

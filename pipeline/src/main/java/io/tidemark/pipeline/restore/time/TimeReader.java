@@ -52,7 +52,7 @@ public final class TimeReader {
     /**
      * Reads a time to the microsecond, which is PostgreSQL's precision.
      *
-     * @throws UsageError if the text is no time, or its date can be read in two ways
+     * @throws UsageError if the text is not a time, or its date can be read in two ways
      * @throws RefusedForSafety if the clocks of the zone show this time twice or never
      */
     public Instant read(String text) {

@@ -91,7 +91,7 @@ record ZoneText(ZoneId region, String abbreviation, ZoneId here) {
             return new ZoneText(region.get(), "", here);
         }
         if (!bare.matches("[A-Za-z]{2,5}")) {
-            throw new DateTimeException("'" + bare + "' in it is no date and no zone");
+            throw new DateTimeException("'" + bare + "' in it is neither a date nor a zone");
         }
         String name = bare.toUpperCase(Locale.ROOT);
         return new ZoneText(known(name).map(Abbreviation::region).findFirst().orElse(here), name, here);

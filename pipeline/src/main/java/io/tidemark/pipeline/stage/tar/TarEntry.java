@@ -141,6 +141,6 @@ public final class TarEntry {
     }
 
     private IntegrityFailed broken(String what) {
-        return new IntegrityFailed(where + " has " + what + ": it is no archive of a base backup");
+        return new IntegrityFailed(where + " has " + what + ": it is not an archive of a base backup");
     }
 }

@@ -105,7 +105,7 @@ final class Fields {
     Instant seconds(String what) {
         long seconds = wide(what);
         if (seconds < Instant.MIN.getEpochSecond() || seconds > Instant.MAX.getEpochSecond()) {
-            throw new Malformed(what + " is no time: " + seconds);
+            throw new Malformed(what + " is not a time: " + seconds);
         }
         return Instant.ofEpochSecond(seconds);
     }

@@ -104,7 +104,7 @@ final class TdeChangeProviderCommandTest {
         assertThat(several.code()).as(several.err()).isEqualTo(ExitCode.KEYS);
         assertThat(several.err()).contains("holds 2 keys of the name", "pg_tde takes the first");
         assertThat(single.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(single.err()).contains("one.key is no key ring");
+        assertThat(single.err()).contains("one.key is not a key ring");
         assertThat(place.get(FILE)).isEqualTo(before);
     }
 

@@ -120,7 +120,7 @@ final class ConfigurationReaderTest {
         assertThat(configuration.keys().recipients())
                 .containsExactly(
                         new RecipientSettings.OfProvider("box", null, How.GET),
-                        new RecipientSettings.Recovery(Path.of("/etc/tidemark/recovery.pub")));
+                        new RecipientSettings.Recovery(Path.of("/etc/tidemark/recovery.key.pub")));
         assertThat(configuration.archivePush().deadline()).isEqualTo(Duration.ofSeconds(90));
         assertThat(configuration.archiveGet()).isEqualTo(new ArchiveGetSettings(Duration.ofMinutes(2), Duration.ZERO));
         assertThat(configuration.limits()).isEqualTo(new Limits(64L << 20, 3, null, null));

@@ -84,7 +84,7 @@ final class DecodedMessageTest {
                 .hasMessageContaining("at offset 0 announces 32 bytes, and 16 are left");
         assertThatThrownBy(() -> decoded("42007801 00000000 420078"))
                 .hasMessageContaining("3 bytes follow the message, which ends at offset 8");
-        assertThatThrownBy(() -> decoded("420078")).hasMessageContaining("3 bytes at offset 0 are no item");
+        assertThatThrownBy(() -> decoded("420078")).hasMessageContaining("3 bytes at offset 0 are not an item");
         assertThatThrownBy(() -> decoded("42007")).hasMessageContaining("5 hexadecimal digits");
         assertThatThrownBy(() -> decoded("")).hasMessageContaining("empty");
         assertThatThrownBy(() -> decoded("no message at all!")).hasMessageContaining("neither TTLV nor hexadecimal");

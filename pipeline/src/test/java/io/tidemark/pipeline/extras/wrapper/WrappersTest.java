@@ -240,7 +240,7 @@ final class WrappersTest {
 
         assertThatThrownBy(() -> archive("cat %p > ARCHIVE/%f", Plaintext.IN_A_PIPE))
                 .isInstanceOf(KeysFailed.class)
-                .hasMessageContaining("is no directory");
+                .hasMessageContaining("is not a directory");
     }
 
     @Test

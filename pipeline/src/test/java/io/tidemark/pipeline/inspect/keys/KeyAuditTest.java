@@ -86,7 +86,7 @@ final class KeyAuditTest {
         AuditedSystem system = system();
 
         assertThat(names(system.needed(system.backups().get(0))))
-                .as("of the database; the WAL of a server that ran is no file of its backup")
+                .as("of the database; the WAL of a server that ran is not a file of its backup")
                 .containsExactly("fxaes256-default");
         assertThat(system.needed(system.backups().get(1))).isEmpty();
         assertThat(system.needsPrincipalKeys()).isTrue();

@@ -188,7 +188,7 @@ class InitialiseTest {
 
         assertThatThrownBy(() -> init(first))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("no keyset generation lies in keys/");
+                .hasMessageContaining("no keyset generation is in keys/");
 
         first.uproot("tidemark.json");
         assertThatThrownBy(() -> init(first)).isInstanceOf(RefusedForSafety.class);
