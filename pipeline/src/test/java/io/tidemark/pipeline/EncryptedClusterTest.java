@@ -110,7 +110,7 @@ final class EncryptedClusterTest {
         assertThat(stored(SECOND).toString()).contains(SECOND + ".tde.");
         rewind();
 
-        String said = run(data, "restore", "--to", restored.toString());
+        String said = run(data, "restore", "--to", restored.toString(), "--verbose");
 
         assertThat(said).contains("through segment " + SECOND, "stored under pg_tde's encryption: 1, " + SECOND);
         assertWal(restored, restored.resolve("keyring.per"), "fxcluster-server");

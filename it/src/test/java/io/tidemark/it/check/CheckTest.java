@@ -114,7 +114,7 @@ final class CheckTest {
         }
         // Reloads the settings: check does not rely on segments that were archived before the last reload.
         set();
-        Programs.Outcome checked = run("check");
+        Programs.Outcome checked = run("check", "--verbose");
 
         assertThat(checked.exit()).as(checked.said()).isZero();
         assertThat(checked.output()).doesNotContain("FAIL  ", "SKIPPED  ");
@@ -127,6 +127,12 @@ final class CheckTest {
         assertThat(of(checked, "store")).startsWith("OK").contains("conditional put");
         assertThat(of(checked, "closure")).startsWith("OK").contains("1 backup");
         assertThat(of(checked, "role")).startsWith("OK").contains("and no more");
+        assertThat(run("check").output().lines())
+                .as("without --verbose, only the warning, its hint and the verdict")
+                .hasSize(3)
+                .last()
+                .asString()
+                .matches("prod: WARN \\(\\d+ OK, 1 WARN, 0 FAIL, 0 SKIPPED in .*\\)");
         try (Stream<Path> files = Files.walk(cluster.repository("local"))) {
             assertThat(files.filter(Files::isRegularFile))
                     .as("what check has put, it has taken away")
@@ -142,7 +148,7 @@ final class CheckTest {
 
         assertThat(checked.output()).contains("warn=1 fail=0 skipped=0");
         assertThat(current()).isEqualTo(before);
-        assertThat(of(run("check"), "round trip")).startsWith("OK").contains("so no segment was switched");
+        assertThat(of(run("check", "--verbose"), "round trip")).startsWith("OK").contains("so no segment was switched");
     }
 
     /** Returns the segment that the server writes. The server writes a restore point only before it switches segments. */
@@ -260,7 +266,7 @@ final class CheckTest {
             Cluster.execute(session, "ALTER ROLE tidemark NOREPLICATION");
             Cluster.execute(session, "REVOKE EXECUTE ON FUNCTION pg_catalog.pg_switch_wal() FROM tidemark");
         }
-        Programs.Outcome checked = run("check");
+        Programs.Outcome checked = run("check", "--verbose");
         try (Connection session = server.connect()) {
             Cluster.execute(session, "ALTER ROLE tidemark REPLICATION");
             Cluster.execute(session, "GRANT EXECUTE ON FUNCTION pg_catalog.pg_switch_wal() TO tidemark");
@@ -283,7 +289,7 @@ final class CheckTest {
         set("SET archive_mode = off");
         server.stop();
         server.start();
-        Programs.Outcome checked = run("check");
+        Programs.Outcome checked = run("check", "--verbose");
         set("RESET archive_mode");
         server.stop();
         server.start();
@@ -308,7 +314,7 @@ final class CheckTest {
             }
         }
         String before = current();
-        Programs.Outcome checked = run("check");
+        Programs.Outcome checked = run("check", "--verbose");
         String after = current();
         set("RESET archive_command");
         Files.createFile(go);
@@ -327,7 +333,7 @@ final class CheckTest {
     @Order(10)
     void commandThatArchivesElsewhere_isFound() throws SQLException {
         set("SET archive_command = 'cp %p /dev/null'");
-        Programs.Outcome checked = run("check", "--timeout", "6s");
+        Programs.Outcome checked = run("check", "--verbose", "--timeout", "6s");
 
         assertThat(checked.exit()).as(checked.said()).isEqualTo(2);
         assertThat(of(checked, "archive_command")).contains("archives elsewhere");

@@ -135,7 +135,7 @@ final class CloudsTest {
     @Test
     @Order(2)
     void check_triesBothStores_andSaysWhatTheyCannotDo() {
-        assertThat(cluster.product().run("check").said())
+        assertThat(cluster.product().run("check", "--verbose").said())
                 .contains(
                         "repository \"azure\": put, conditional put, get, list and delete in azure://",
                         "repository \"google\": put, conditional put, get, list and delete in gs://",

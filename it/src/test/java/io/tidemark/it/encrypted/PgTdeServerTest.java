@@ -110,8 +110,8 @@ final class PgTdeServerTest {
     @Test
     @Order(2)
     void check_findsNoProblem() {
-        Programs.Outcome check =
-                cluster.product().run("check", "--set", "cluster.prod.connection=" + cluster.connection(server));
+        Programs.Outcome check = cluster.product()
+                .run("check", "--verbose", "--set", "cluster.prod.connection=" + cluster.connection(server));
 
         assertThat(check.exit()).as(check.said()).isIn(0, 1);
         assertThat(check.said()).contains("0 FAIL", "WAL is encrypted");

@@ -100,7 +100,7 @@ final class ScriptedKeyServerTest {
         assertThat(cluster.run("keys", "status").said())
                 .contains("kmip key \"" + KEY + "\"")
                 .contains(kms.named(KEY).get(0));
-        assertThat(cluster.product().run("check").said()).contains("key \"" + KEY + "\"");
+        assertThat(cluster.product().run("check", "--verbose").said()).contains("key \"" + KEY + "\"");
     }
 
     @Test
@@ -117,7 +117,7 @@ final class ScriptedKeyServerTest {
     void keyThatMustStayAtTheServer_isUsedThere() throws Exception {
         cluster.withKeys(keys("encrypt"));
         cluster.run("keys", "rotate");
-        assertThat(cluster.product().run("check").said()).contains("encrypts and decrypts at its server");
+        assertThat(cluster.product().run("check", "--verbose").said()).contains("encrypts and decrypts at its server");
         try (Connection session = postgres.connect()) {
             ledger.write(session, 20);
             Cluster.archiveEverything(session);

@@ -127,7 +127,7 @@ final class VaultTest {
     @Test
     @Order(3)
     void check_warnsThatTheTokenExpires() {
-        String said = cluster.product().run("check").said();
+        String said = cluster.product().run("check", "--verbose").said();
 
         assertThat(said).contains("key \"" + KEY + "\"").containsPattern("(?i)token[^\n]* (5[0-9]|60) min");
     }

@@ -86,7 +86,7 @@ abstract class BucketsScenario {
         Programs.Outcome info = cluster.run("info");
 
         assertThat(info.said()).contains("s3://", "paris", "london");
-        assertThat(cluster.product().run("check").said())
+        assertThat(cluster.product().run("check", "--verbose").said())
                 .contains("repository \"paris\": put, conditional put, get, list and delete in s3://")
                 .contains("repository \"london\": put, conditional put, get, list and delete in s3://");
     }

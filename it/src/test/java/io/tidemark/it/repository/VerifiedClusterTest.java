@@ -47,8 +47,8 @@ final class VerifiedClusterTest {
                     () -> cluster.run("daemon", "status").output().contains("is corrupt"),
                     "the service has found the damage");
 
-            Programs.Outcome check =
-                    cluster.product().run("check", "--set", "cluster.prod.connection=" + cluster.connection(server));
+            Programs.Outcome check = cluster.product()
+                    .run("check", "--verbose", "--set", "cluster.prod.connection=" + cluster.connection(server));
             assertThat(check.exit()).as(check.said()).isEqualTo(4);
             assertThat(check.said()).contains("is corrupt", old + " cannot be restored");
 

@@ -78,7 +78,8 @@ final class TrialTimelineTest {
     }
 
     private static Programs.Outcome check(Cluster cluster, PostgresServer server) {
-        return cluster.product().run("check", "--set", "cluster.prod.connection=" + cluster.connection(server));
+        return cluster.product()
+                .run("check", "--verbose", "--set", "cluster.prod.connection=" + cluster.connection(server));
     }
 
     private static Programs.Outcome dryRun(Cluster cluster, String... target) {

@@ -83,7 +83,7 @@ final class FailoverWithoutStoreTest {
                     .contains("TM-ARC-051", "TM-ARC-052");
             Cluster.archiveEverything(session);
         }
-        assertThat(cluster.product().run("check").said())
+        assertThat(cluster.product().run("check", "--verbose").said())
                 .contains("later commits of timeline 1, which the promoted server has not replayed", "--timeline 1");
 
         takesTheSameNumber(twin);
@@ -109,7 +109,7 @@ final class FailoverWithoutStoreTest {
                     "the history file is refused");
         }
         twin.stopAtOnce();
-        assertThat(cluster.product().run("check").said()).containsPattern("(WARN|FAIL) +rivals");
+        assertThat(cluster.product().run("check", "--verbose").said()).containsPattern("(WARN|FAIL) +rivals");
     }
 
     /** Starts a standby whose restore_command reaches the bucket through the proxy. */

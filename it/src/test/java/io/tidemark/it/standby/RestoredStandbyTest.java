@@ -64,7 +64,13 @@ final class RestoredStandbyTest {
     private static void rejoin(Cluster cluster, PostgresServer old, PostgresServer primary, Ledger ledger)
             throws SQLException {
         String[] options = {
-            "--to", old.dataDirectory().toString(), "--standby", "--delta", "--primary", cluster.connection(primary)
+            "--to",
+            old.dataDirectory().toString(),
+            "--standby",
+            "--delta",
+            "--verbose",
+            "--primary",
+            cluster.connection(primary)
         };
         Programs.Outcome early = cluster.product().run("restore", options);
         assertThat(early.exit()).as(early.said()).isEqualTo(8);

@@ -230,6 +230,7 @@ final class ReceiveTest {
         return cluster.product()
                 .run(
                         "check",
+                        "--verbose",
                         "--set",
                         "cluster.prod.connection=" + cluster.connection(server),
                         "--set",

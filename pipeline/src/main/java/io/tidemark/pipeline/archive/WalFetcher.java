@@ -192,17 +192,22 @@ public final class WalFetcher {
                     if (streaming != null) {
                         streaming.note(doubt);
                     }
-                    if (!worthWaiting(doubt) || now() >= until) {
+                    if (!worthWaiting(doubt)) {
                         return Mono.just(answer);
                     }
+                    boolean isOver = now() >= until;
                     if (pause.equals(FIRST_PAUSE)) {
-                        events.report(
-                                streaming != null && doubt.doubt() == Doubt.STORE_AWAY
-                                        ? event(ArchiveEvent.PROMOTION_WAITS, request, doubt)
-                                                .with(
-                                                        "because",
-                                                        streaming.objection().orElse(""))
-                                        : event(ArchiveEvent.RETRYING, request, doubt));
+                        if (streaming != null && doubt.doubt() == Doubt.STORE_AWAY) {
+                            // The log must say why the promotion fails, even if the first question has used up the
+                            // patience.
+                            events.report(event(ArchiveEvent.PROMOTION_WAITS, request, doubt)
+                                    .with("because", streaming.objection().orElse("")));
+                        } else if (!isOver) {
+                            events.report(event(ArchiveEvent.RETRYING, request, doubt));
+                        }
+                    }
+                    if (isOver) {
+                        return Mono.just(answer);
                     }
                     Duration longer =
                             pause.plus(pause).compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause) : LONGEST_PAUSE;

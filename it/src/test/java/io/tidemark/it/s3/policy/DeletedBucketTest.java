@@ -78,6 +78,7 @@ final class DeletedBucketTest {
         checks.add(cluster.product()
                 .run(
                         "check",
+                        "--verbose",
                         "--set",
                         "repository.far.s3.object-lock.retention=3d",
                         "--set",

@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
         header = "Checks the server, the keys, the stores and archiving.",
         description =
                 "Looks at everything that archiving, backup and restore need: database, role, settings, keys, stores (with a "
-                        + "real put), the round trip of a real WAL segment, clocks, space. One line each, with what to do; "
+                        + "real put), the round trip of a real WAL segment, clocks, space. It prints each problem with what to do; "
                         + "the worst one is the exit code. Warnings do not change it.",
         footer = {
             "tidemark check",
@@ -56,6 +56,11 @@ public final class CheckCommand implements Verb {
     @Option(names = "--dry-run", description = "Say what would be tried: no segment switch, no put.")
     boolean dryRun;
 
+    @Option(
+            names = "--verbose",
+            description = "Print a line for each check, also for those that have passed or were skipped.")
+    boolean verbose;
+
     @Option(names = "--json", description = "One JSON object.")
     boolean json;
 
@@ -73,7 +78,7 @@ public final class CheckCommand implements Verb {
             throw new UsageError("--json and --nagios: one of the two");
         }
         try {
-            return told(context, check(context, time(timeout), finding -> true, finding -> !json && !nagios));
+            return told(context, check(context, time(timeout), finding -> true, this::isPrinted));
         } catch (RuntimeException failure) {
             // Nagios shows only standard output, so the failure is printed there too.
             if (nagios) {
@@ -81,6 +86,10 @@ public final class CheckCommand implements Verb {
             }
             throw failure;
         }
+    }
+
+    private boolean isPrinted(Finding finding) {
+        return !json && !nagios && (verbose || dryRun || weight(finding.verdict()) == Weight.NEEDS_A_PERSON);
     }
 
     /** Runs the check as a step of another command. It prints only what needs a person, and passes over findings that this command expects. */
@@ -148,7 +157,7 @@ public final class CheckCommand implements Verb {
         if (json) {
             context.console().out().println(report.json(dryRun));
         } else {
-            lines(context, Weight.GOOD).println(report.summary());
+            lines(context, Weight.GOOD).println(report.verdict());
         }
         return report.worst();
     }

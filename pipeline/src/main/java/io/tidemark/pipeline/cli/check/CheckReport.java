@@ -64,6 +64,11 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                 + count(Verdict.SKIPPED) + " SKIPPED in " + seconds();
     }
 
+    /** Returns the last line of the text, such as {@code prod: OK (26 OK, 0 WARN, 0 FAIL, 2 SKIPPED in 3.2 s)}. */
+    String verdict() {
+        return cluster + ": " + status() + " (" + summary() + ")";
+    }
+
     private String seconds() {
         return String.format(Locale.ROOT, "%.1f s", took.toMillis() / 1000.0);
     }

@@ -98,6 +98,11 @@ public final class RestoreCommand implements Verb {
                     "With --before: restore without a question. If several transactions fit a DELETE or an UPDATE, it is refused.")
     boolean yes;
 
+    @Option(
+            names = "--verbose",
+            description = "Print the whole plan, with its settings and all notes, as --dry-run does.")
+    boolean verbose;
+
     @Option(names = "--json", description = "One JSON object on standard output.")
     boolean json;
 
@@ -277,19 +282,21 @@ public final class RestoreCommand implements Verb {
         } else if (started != null) {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
         } else {
-            report.println(Printable.of("next        start PostgreSQL on "
-                    + done.plan().directory() + "; it fetches WAL through restore_command and "
+            report.println(Printable.of("next        start PostgreSQL, which "
                     + (plan.request().standby() == null ? "recovers to the target:" : "stays a standby:")));
             report.println(Printable.of("            " + command));
         }
     }
 
-    private static void print(
+    private void print(
             RestorePlan plan, @Nullable TurningPointText before, @Nullable TimeEstimate estimate, PrintStream out) {
         if (before != null) {
             before.lines(ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
         }
-        PlanText.lines(plan, ZoneId.systemDefault()).forEach(line -> out.println(Printable.of(line)));
+        (verbose || dryRun
+                        ? PlanText.lines(plan, ZoneId.systemDefault())
+                        : PlanText.brief(plan, ZoneId.systemDefault()))
+                .forEach(line -> out.println(Printable.of(line)));
         if (estimate != null) {
             out.println(Printable.of(line(estimate)));
         }

@@ -6,13 +6,36 @@ import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.files.DirectoryState;
+import io.tidemark.pipeline.restore.server.CopyConfiguration;
 import io.tidemark.pipeline.restore.server.SmallConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Writes the notes of a plan: what could not be checked, and what will be different after the restore. */
 final class PlanNotes {
+    private static final String PROMOTED =
+            "at the target the server is promoted: it can be read and written, and what was not committed there is gone;"
+                    + " --action pause keeps it read-only, to look first";
+    private static final List<String> OF_A_COPY = List.of(
+            "archiving is off in the copy (archive_mode, archive_command in postgresql.auto.conf); "
+                    + "--same-cluster leaves it as it was",
+            "the copy takes no part in production: it starts no logical subscription and no scheduled job; DROP"
+                    + " SUBSCRIPTION in it would drop the origin's slot, unless ALTER SUBSCRIPTION ... SET (slot_name ="
+                    + " NONE) comes first",
+            "tablespaces that were created after the backup come to lie in the copy's pg_tblspc, not at the origin's"
+                    + " place");
+    private static final String TABLESPACES_COME_BACK =
+            "tablespaces that were created after the backup come back to where they were";
+
     private PlanNotes() {}
+
+    /** Returns whether every restore of its kind has this note, so that the short plan can leave it out. */
+    static boolean isRoutine(String note) {
+        return note.equals(PROMOTED)
+                || note.equals(TABLESPACES_COME_BACK)
+                || OF_A_COPY.contains(note)
+                || note.startsWith(CopyConfiguration.ADOPTION);
+    }
 
     static List<String> of(
             RestoreRequest request, Draft draft, ManifestSurvey survey, DirectoryState start, KeptFiles kept) {
@@ -62,10 +85,7 @@ final class PlanNotes {
             return List.of();
         }
         return switch (request.action()) {
-            case PROMOTE ->
-                List.of(
-                        "at the target the server is promoted: it can be read and written, and what was not committed there is gone;"
-                                + " --action pause keeps it read-only, to look first");
+            case PROMOTE -> List.of(PROMOTED);
             case PAUSE ->
                 List.of(
                         "at the target the server pauses, read-only, and locks of transactions that are open there stay: a SELECT on a"
@@ -77,19 +97,11 @@ final class PlanNotes {
 
     private static List<String> aboutOrigin(RestoreRequest.Lineage lineage) {
         return switch (lineage) {
-            case COPY ->
-                List.of(
-                        "archiving is off in the copy (archive_mode, archive_command in postgresql.auto.conf); "
-                                + "--same-cluster leaves it as it was",
-                        "the copy takes no part in production: it starts no logical subscription and no scheduled job; DROP"
-                                + " SUBSCRIPTION in it would drop the origin's slot, unless ALTER SUBSCRIPTION ... SET (slot_name ="
-                                + " NONE) comes first",
-                        "tablespaces that were created after the backup come to lie in the copy's pg_tblspc, not at the origin's"
-                                + " place");
+            case COPY -> OF_A_COPY;
             case SAME_CLUSTER ->
                 List.of(
                         "the restored cluster archives as the origin did: make sure that the origin does not run any more",
-                        "tablespaces that were created after the backup come back to where they were");
+                        TABLESPACES_COME_BACK);
         };
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.branch.BranchName;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
@@ -17,17 +18,37 @@ import java.util.Locale;
 public final class PlanText {
     private PlanText() {}
 
+    /** Returns what the reader must know or decide. It leaves out the settings, and the notes that every restore has. */
+    public static List<String> brief(RestorePlan plan, ZoneId here) {
+        Draft draft = plan.draft();
+        List<String> lines = new ArrayList<>(List.of(target(plan, here)));
+        if (draft.tree().size() > 1) {
+            lines.addAll(timeline(draft));
+        }
+        lines.addAll(branch(draft));
+        lines.add("backup      " + draft.backup().label() + " from "
+                + plan.source().name() + ", " + size(plan.bytes())
+                + (plan.walBytes() == 0 ? "" : ", then at most " + size(plan.walBytes()) + " of WAL"));
+        lines.addAll(keys(plan));
+        if (plan.request().target().kind() == RecoveryTarget.Kind.LATEST) {
+            lines.add("last commit " + lastCommit(draft, here));
+        }
+        lines.addAll(directories(plan));
+        if (plan.request().lineage() == RestoreRequest.Lineage.COPY) {
+            lines.add("copy        archiving and subscriptions are off; before DROP SUBSCRIPTION read docs/copies.md");
+        }
+        plan.notes().stream()
+                .filter(note -> !PlanNotes.isRoutine(note))
+                .forEach(note -> lines.add("note        " + note));
+        return lines;
+    }
+
+    /** Returns the whole plan. */
     public static List<String> lines(RestorePlan plan, ZoneId here) {
         Draft draft = plan.draft();
         Header backup = draft.backup();
-        List<String> lines = new ArrayList<>();
-        lines.add("target      " + plan.request().target().describe(here)
-                + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE ? ", without it" : ""));
-        lines.add("timeline    " + draft.path().timeline().number() + ", "
-                + draft.choice().why() + " (path: " + draft.path() + ")");
-        if (draft.tree().size() > 1) {
-            draft.tree().forEach(line -> lines.add("            " + line));
-        }
+        List<String> lines = new ArrayList<>(List.of(target(plan, here)));
+        lines.addAll(timeline(draft));
         lines.add("repository  " + plan.source().name() + " ("
                 + plan.source().store().location() + ")"
                 + (plan.repositories().size() > 1 ? "; WAL also from " + others(plan) : ""));
@@ -37,32 +58,63 @@ public final class PlanText {
         lines.add("            stop " + backup.stop().lsn() + " on timeline "
                 + backup.timeline().number() + " at "
                 + TargetTime.print(backup.stop().time(), here));
+        int packs = plan.survey().packs().size();
         lines.add("files       " + plan.files() + " of " + size(plan.bytes()) + ", at most " + size(plan.storedBytes())
-                + " to fetch from " + plan.survey().packs().size() + " packs");
-        PlannedKeys keys = plan.keys();
-        if (keys != null) {
-            List<String> said = keys.found().lines();
-            lines.add("pg_tde      " + said.get(0));
-            said.stream().skip(1).forEach(line -> lines.add("            " + line));
-        }
+                + " to fetch from " + packs + (packs == 1 ? " pack" : " packs"));
+        lines.addAll(keys(plan));
         lines.add("WAL         " + wal(draft));
-        BranchName branch = draft.branch().name();
-        if (branch != null) {
-            lines.add("branch      " + branch + ", " + draft.branch().why() + ": the other branches are not replayed");
-        }
+        lines.addAll(branch(draft));
         lines.add("reaches     " + draft.end() + lastSegment(plan));
         lines.add("last commit " + lastCommit(draft, here) + archived(draft, here));
-        lines.add("directory   " + plan.places().root());
-        for (LinkedDirectory place : plan.places().outside()) {
-            lines.add("            " + place.link() + " -> " + place.directory()
-                    + (place.directory().equals(place.origin()) ? "" : " (was " + place.origin() + ")"));
-        }
+        lines.addAll(directories(plan));
         if (plan.places().at(RestoredPaths.WAL).isEmpty()) {
             lines.add("            pg_wal is in it; --tablespace-map pg_wal=DIR puts it on a disk of its own");
         }
         lines.add("settings    in postgresql.auto.conf:");
         plan.settings().forEach(setting -> lines.add("            " + setting.line()));
         plan.notes().forEach(note -> lines.add("note        " + note));
+        return lines;
+    }
+
+    private static String target(RestorePlan plan, ZoneId here) {
+        return "target      " + plan.request().target().describe(here)
+                + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE ? ", without it" : "");
+    }
+
+    private static List<String> timeline(Draft draft) {
+        List<String> lines = new ArrayList<>();
+        lines.add("timeline    " + draft.path().timeline().number() + ", "
+                + draft.choice().why() + " (path: " + draft.path() + ")");
+        if (draft.tree().size() > 1) {
+            draft.tree().forEach(line -> lines.add("            " + line));
+        }
+        return lines;
+    }
+
+    private static List<String> branch(Draft draft) {
+        BranchName branch = draft.branch().name();
+        return branch == null
+                ? List.of()
+                : List.of("branch      " + branch + ", " + draft.branch().why()
+                        + ": the other branches are not replayed");
+    }
+
+    private static List<String> keys(RestorePlan plan) {
+        List<String> lines = new ArrayList<>();
+        PlannedKeys keys = plan.keys();
+        if (keys != null) {
+            keys.found().lines().forEach(line -> lines.add((lines.isEmpty() ? "pg_tde      " : "            ") + line));
+        }
+        return lines;
+    }
+
+    private static List<String> directories(RestorePlan plan) {
+        List<String> lines =
+                new ArrayList<>(List.of("directory   " + plan.places().root()));
+        for (LinkedDirectory place : plan.places().outside()) {
+            lines.add("            " + place.link() + " -> " + place.directory()
+                    + (place.directory().equals(place.origin()) ? "" : " (was " + place.origin() + ")"));
+        }
         return lines;
     }
 

@@ -22,6 +22,9 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
      * Libraries that begin to work as soon as a server is promoted, and that no setting stops in all their versions. Two of
      * them run jobs, three replicate between servers and take over the origin's slots. A server also starts without them.
      */
+    /** The beginning of {@link #adoptionNote}. */
+    public static final String ADOPTION = "when the copy is to take the origin's place after all: ";
+
     private static final Set<String> ACTING = Set.of("pg_cron", "pg_partman_bgw", "pglogical", "spock", "bdr");
 
     public CopyConfiguration {
@@ -71,8 +74,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
     public String adoptionNote() {
         List<String> names = new ArrayList<>(RecoverySettings.ofCopies());
         settings.forEach(setting -> names.add(setting.name()));
-        return "when the copy is to take the origin's place after all: ALTER SYSTEM RESET each of "
-                + String.join(", ", names) + ", and start it again";
+        return ADOPTION + "ALTER SYSTEM RESET each of " + String.join(", ", names) + ", and start it again";
     }
 
     /** Returns the planned settings, with these in the place of those of the same names. */

@@ -13,9 +13,10 @@ public final class TargetTime {
 
     private TargetTime() {}
 
-    /** Prints the time in UTC and in the zone of this host. */
+    /** Prints the time in UTC, and also in the zone of this host if that differs. */
     public static String print(Instant time, ZoneId here) {
-        return local(time, ZoneOffset.UTC) + "Z (" + in(time, here) + " here)";
+        String utc = local(time, ZoneOffset.UTC) + "Z";
+        return time.atZone(here).getOffset().equals(ZoneOffset.UTC) ? utc : utc + " (" + in(time, here) + " here)";
     }
 
     /** Prints the time in UTC and in quotes, ready to follow {@code --time}. */

@@ -192,7 +192,7 @@ final class TimeReaderTest {
 
         assertThat(TargetTime.print(time, ZoneId.of("Europe/Paris")))
                 .isEqualTo("2026-11-22 14:00:00.000005Z (2026-11-22 15:00:00.000005+01:00 here)");
-        assertThat(TargetTime.print(time, ZoneId.of("UTC"))).contains("+00:00 here");
+        assertThat(TargetTime.print(time, ZoneId.of("UTC"))).isEqualTo("2026-11-22 14:00:00.000005Z");
     }
 
     @Test
