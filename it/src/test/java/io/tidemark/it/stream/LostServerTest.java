@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -79,11 +80,11 @@ final class LostServerTest {
             if (round % 2 == 1) {
                 cluster.killProcesses(List.of("receive"));
             }
-            long killed = System.nanoTime();
             Cluster.kill(server);
             for (Thread client : clients) {
                 client.join();
             }
+            long killed = Collections.max(acknowledged.values());
             requireNoPlaintext();
             ScratchDirectory.delete(server.dataDirectory());
             cluster.run("restore", "--in-place");
