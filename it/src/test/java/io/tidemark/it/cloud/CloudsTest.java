@@ -123,7 +123,7 @@ final class CloudsTest {
         cluster.run(
                 "expire", "--set", "cluster.prod.retention.keep-last=1", "--set", "cluster.prod.retention.grace=0s");
 
-        assertThat(cluster.run("info").said())
+        assertThat(cluster.run("info", "--verbose").said())
                 .contains(
                         "azure://account/backups/first/prod",
                         "gs://backups/first/prod",

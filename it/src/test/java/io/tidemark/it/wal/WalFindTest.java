@@ -124,7 +124,7 @@ final class WalFindTest {
         assertThat(gaps.output())
                 .contains("segment " + lost + ", lost", "until you take a new backup")
                 .doesNotContain("none in the archive");
-        assertThat(cluster.run("info").output())
+        assertThat(cluster.run("info", "--verbose").output())
                 .contains("    recovery  to any moment from ", "    commits   the last one at ", "  segment ends");
     }
 }

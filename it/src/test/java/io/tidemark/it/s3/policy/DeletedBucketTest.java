@@ -151,7 +151,7 @@ final class DeletedBucketTest {
     void restoreAsOfAnEarlierTime_hasEveryRow_withTheShippedPolicy() throws SQLException {
         assertThat(cluster.product().run("info").said()).contains("no repository");
         String[] options = as("restore", shipped("restore"), "--repository-as-of", before);
-        assertThat(cluster.run("info", options).output()).contains("to any moment from");
+        assertThat(cluster.run("info", options).output()).contains("OK, recoverable ");
 
         System.out.println(cluster.run("verify", "--repository-as-of", before).said());
         assertThat(cluster.product()

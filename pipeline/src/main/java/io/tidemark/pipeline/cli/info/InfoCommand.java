@@ -41,6 +41,12 @@ public final class InfoCommand implements Verb {
     @Mixin
     AsOfOption asOf = new AsOfOption();
 
+    @Option(
+            names = "--verbose",
+            description =
+                    "Also show keyset, systems, timelines and segments. They are always shown if there is a problem.")
+    boolean verbose;
+
     @Option(names = "--json", description = "One JSON object a repository and line.")
     boolean json;
 
@@ -62,7 +68,13 @@ public final class InfoCommand implements Verb {
         if (json) {
             answers.forEach(answer -> out.println(Json.of(InfoReport.of(answer, text.lags(answer)))));
         } else {
-            text.lines().forEach(out::println);
+            boolean isLong = verbose
+                    || answers.stream().anyMatch(answer -> !text.lags(answer).isEmpty());
+            InfoOverview.lines(
+                            operation.cluster().name(), answers, context.clock().instant())
+                    .filter(overview -> !isLong)
+                    .orElseGet(text::lines)
+                    .forEach(out::println);
         }
         return exitCode(answers);
     }

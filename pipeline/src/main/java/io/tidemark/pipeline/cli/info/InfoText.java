@@ -120,7 +120,7 @@ final class InfoText {
         return lines;
     }
 
-    private static void add(List<String> lines, Rehearsals rehearsals) {
+    static void add(List<String> lines, Rehearsals rehearsals) {
         Rehearsal last = rehearsals.last();
         lines.add("  rehearsal   "
                 + (last == null
@@ -151,7 +151,7 @@ final class InfoText {
                 .forEach(backup -> lines.add("    backup    " + text(backup)
                         + (system.damage().affects(backup.label()) ? ", DAMAGED" : "")));
         if (system.rivals() > 0) {
-            lines.add("    rivals    " + system.rivals() + " files came with other content than the stored ones");
+            lines.add("    conflict  " + system.rivals() + " WAL files came with other content than the stored ones");
         }
         system.rivalWal().forEach(rivals -> {
             lines.add("      timeline  " + rivals.timeline() + " was written twice, from " + rivals.from() + " on");
@@ -242,7 +242,8 @@ final class InfoText {
     }
 
     private static String text(Backup backup) {
-        String size = ", " + backup.packs() + " packs, " + Amounts.size(backup.storedBytes());
+        String size = ", " + backup.packs() + (backup.packs() == 1 ? " pack, " : " packs, ")
+                + Amounts.size(backup.storedBytes());
         return switch (backup.state()) {
             case COMPLETE -> backup.label() + "  " + text(backup.header()) + size + standing(backup);
             case REMOVED -> backup.label() + "  removed, what is left of it is being deleted" + size;
@@ -287,7 +288,8 @@ final class InfoText {
         lines.add("  redo        " + header.redo());
         lines.add("  files       " + footer.files() + " files, " + footer.directories() + " directories, "
                 + footer.tablespaces() + " tablespaces, " + Amounts.size(footer.bytes()));
-        lines.add("  stored      " + footer.packs() + " packs, " + Amounts.size(detail.storedBytes()));
+        lines.add("  stored      " + footer.packs() + (footer.packs() == 1 ? " pack, " : " packs, ")
+                + Amounts.size(detail.storedBytes()));
         lines.add("  bad blocks  " + footer.badBlocks());
         lines.add("  last commit  " + (lastCommit == null ? "not known" : lastCommit));
         return lines;

@@ -25,6 +25,11 @@ public final class TextTable {
     }
 
     public void print(PrintStream out) {
+        lines().forEach(out::println);
+    }
+
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
         for (String[] row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < row.length; i++) {
@@ -33,7 +38,8 @@ public final class TextTable {
                     line.append(" ".repeat(widths[i] - row[i].length() + 2));
                 }
             }
-            out.println(line);
+            lines.add(line.toString());
         }
+        return lines;
     }
 }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An ordinary restore must be readable at a glance, so that a note stands out. */
-final class RestoreOutputTest {
+/** Ordinary results must be readable at a glance, so that a problem stands out. */
+final class ShortOutputTest {
     @TempDir
     Path directory;
 
@@ -33,14 +33,41 @@ final class RestoreOutputTest {
         String ordinary =
                 said.replaceAll("(?m)^note .*\n", "").replace("none known since the backup", "2026-11-27 02:58:41Z");
         assertThat(ordinary.lines()).allMatch(line -> line.length() <= 100);
-        assertThat(withoutFigures(Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/restore.md"))))
-                .contains(withoutFigures(ordinary));
+        requireInManual(ordinary);
     }
 
     @Test
     void verbose_addsTheSettingsAndTheNotesOfEveryCopy() {
         assertThat(restore("--verbose"))
                 .contains("archive_mode = 'off'", "archiving is off in the copy", "ALTER SYSTEM RESET");
+    }
+
+    @Test
+    void info_isShortAndOk_untilWalIsMissing() throws IOException {
+        cluster.at("keys").archive("89");
+        cluster.backup();
+        cluster.at("crashed").archive("AB");
+
+        String healthy = cluster.must("info").said().replace(directory + "/repository", "/backup/tidemark");
+
+        assertThat(healthy.lines()).allMatch(line -> line.length() <= 100);
+        requireInManual(healthy);
+        assertThat(cluster.must("info", "--verbose").said()).contains("keyset ", "timeline ");
+
+        try (Stream<Path> files = Files.walk(directory.resolve("repository"))) {
+            for (Path file : files.filter(one -> one.endsWith(RecordedCluster.segment('A')))
+                    .toList()) {
+                Files.delete(file);
+            }
+        }
+        assertThat(cluster.must("info").said()).contains("gap ").doesNotContain("OK");
+    }
+
+    private static void requireInManual(String output) throws IOException {
+        String manual = Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/restore.md"));
+        assertThat(withoutFigures(manual).contains(withoutFigures(output)))
+                .as("docs/restore.md shows\n%s", output)
+                .isTrue();
     }
 
     private String restore(String... more) {
@@ -59,6 +86,8 @@ final class RestoreOutputTest {
     private static String withoutFigures(String text) {
         return text.replaceAll("\\d{8}T\\d{6}Z-\\w+", "LABEL")
                 .replaceAll("[\\d.]+ ([KMG]?i?B|m?s|min)", "N")
-                .replaceAll("\\d+", "N");
+                .replaceAll("\\d+", "N")
+                .replaceAll(" \\(N[^)]* ago\\)", "")
+                .replaceAll(" +", " ");
     }
 }
