@@ -50,7 +50,7 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
         private final transient Mono<PutOutcome> result;
 
         Ended(Mono<PutOutcome> result) {
-            super(null, null, false, false);
+            super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
             this.result = result;
         }
     }
