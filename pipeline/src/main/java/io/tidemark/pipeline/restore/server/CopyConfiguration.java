@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param notes what the user should know
  */
 public record CopyConfiguration(List<ServerSetting> settings, List<String> notes) {
+    /** The beginning of {@link #adoptionNote}. */
+    public static final String ADOPTION = "when the copy is to take the origin's place after all: ";
+
     static final String LIBRARIES = "shared_preload_libraries";
 
     /**
      * Libraries that begin to work as soon as a server is promoted, and that no setting stops in all their versions. Two of
      * them run jobs, three replicate between servers and take over the origin's slots. A server also starts without them.
      */
-    /** The beginning of {@link #adoptionNote}. */
-    public static final String ADOPTION = "when the copy is to take the origin's place after all: ";
-
     private static final Set<String> ACTING = Set.of("pg_cron", "pg_partman_bgw", "pglogical", "spock", "bdr");
 
     public CopyConfiguration {
