@@ -13,6 +13,7 @@ import io.tidemark.pipeline.restore.server.RaisedSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.ServerSetting;
+import io.tidemark.pipeline.restore.server.SummarizerSetting;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -103,6 +104,10 @@ final class ServerPlan {
                 contents.knownConfiguration());
         settings.addAll(raised.settings());
         notes.addAll(raised.notes());
+        SummarizerSetting summarizer =
+                SummarizerSetting.of(draft.backup().timeline(), draft.path().timeline(), contents.knownConfiguration());
+        settings.addAll(summarizer.settings());
+        notes.addAll(summarizer.notes());
         addTablespacesAndDatabases();
         notes.addAll(others);
         if (fork != null) {
