@@ -294,6 +294,8 @@ class BackupIncremental(Backup):
     """Takes a backup after some rows have changed, based on the participant's last backup. The first one of each participant is a full
     backup and is not counted."""
 
+    RANGES = 20  # in each table, so that every file of a database of 10 GB has some
+
     def __init__(self, inputs, participants, name):
         super().__init__(inputs, participants)
         self.name = name
@@ -314,8 +316,13 @@ class BackupIncremental(Backup):
         part = server.sql("SELECT nextval('later')")
         for table, key, column in (("pgbench_accounts", "aid", "abalance"), ("reading", "id", "device")):
             rows = f"(SELECT max({key}) FROM {table})"
-            which = f"{key} % {share} = {part} % {share}" if self.name.endswith("random") else f"{key} BETWEEN {rows} / {share} * ({part} % {share}) AND {rows} / {share} * ({part} % {share} + 1)"
-            server.sql(f"UPDATE {table} SET {column} = {column} + 1 WHERE {which}")
+            change = f"UPDATE {table} SET {column} = {column} + 1 WHERE "
+            if self.name.endswith("random"):
+                server.sql(change + f"{key} % {share} = {part} % {share}")
+                continue
+            length = int(server.sql(f"SELECT {rows}")) // (self.RANGES * share)
+            firsts = [(one * share + int(part) % share) * length for one in range(self.RANGES)]
+            server.sql(change + " OR ".join(f"{key} BETWEEN {first} AND {first + length - 1}" for first in firsts))
         server.sql("CHECKPOINT")
         server.archive_with(tool.archive_command())
         self.stored_before = tool.stored()

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -10,6 +11,7 @@ import time
 from harness.measure import tree_cpu
 
 PROGRAMS = {"initdb": "postgresql-15", "pg_ctl": "postgresql-15", "pgbench": "postgresql-15", "psql": "postgresql-client-15"}
+CLIENTS = ("pgbench", "psql")
 USER = "bench"
 PORT = 54329
 
@@ -62,20 +64,43 @@ def command(words, **options):
 class Server:
     """A data directory and its server. The caller must stop the server."""
 
-    def __init__(self, binaries, data, archiver):
+    def __init__(self, binaries, clients, data, archiver):
         self.binaries = binaries
+        self.clients = clients
         self.data = data
         self.archiver = archiver
         self.sockets = tempfile.mkdtemp(prefix="tidemark-bench-", dir="/tmp")  # the path of a socket must be short
 
     def program(self, name):
-        return os.path.join(self.binaries, name)
+        return os.path.join(self.clients if name in CLIENTS else self.binaries, name)
+
+    def major(self):
+        return int(re.search(r"\) ([0-9]+)", command([self.program("postgres"), "--version"])).group(1))
+
+    def configure(self, line):
+        with open(os.path.join(self.data, "postgresql.conf"), "a", encoding="utf-8") as file:
+            file.write(line + "\n")
+
+    def encrypt(self, ring):
+        """Makes pg_tde encrypt the tables that are created from now on. WAL stays plain, because pgBackRest cannot read it otherwise."""
+        self.configure("shared_preload_libraries = 'pg_tde'")
+        self.start()
+        try:
+            self.sql("CREATE EXTENSION pg_tde")
+            self.sql(f"SELECT pg_tde_add_global_key_provider_file('ring', '{ring}')")
+            self.sql("SELECT pg_tde_create_key_using_global_key_provider('bench', 'ring')")
+            self.sql("SELECT pg_tde_set_default_key_using_global_key_provider('bench', 'ring')")
+        finally:
+            self.stop()
+        self.configure("default_table_access_method = 'tde_heap'")
 
     def initialise(self, segment_mib):
         command([self.program("initdb"), "-D", self.data, "-U", USER, "--auth=trust", "--data-checksums", "--no-locale",
                  "--encoding=UTF8", f"--wal-segsize={segment_mib}"])
         with open(os.path.join(self.data, "postgresql.conf"), "a", encoding="utf-8") as file:
             file.write(SETTINGS.format(port=PORT, command=self.archiver))
+        if self.major() >= 17:
+            self.configure("summarize_wal = on")
 
     def start(self, data=None):
         data = data or self.data
@@ -125,13 +150,14 @@ class Inputs:
     The skeleton has the parts of a data directory that archive_command and restore_command need: pg_control, and all segments in pg_wal.
     """
 
-    def __init__(self, work, binaries, segment_mib, count, scale, rows):
-        self.directory = os.path.join(work, f"inputs-{segment_mib}")
+    def __init__(self, work, binaries, clients, encrypted, segment_mib, count, scale, rows):
+        self.encrypted = encrypted
+        self.directory = os.path.join(work, f"inputs-{segment_mib}" + ("-pg_tde" if encrypted else ""))
         self.data = os.path.join(self.directory, "data")
         self.skeleton = os.path.join(self.directory, "skeleton")
         self.wal = os.path.join(self.skeleton, "pg_wal")
         # pgBackRest requires that archive_command contains its name
-        self.server = Server(binaries, self.data, os.path.join(self.directory, "tidemark-or-pgbackrest"))
+        self.server = Server(binaries, clients, self.data, os.path.join(self.directory, "tidemark-or-pgbackrest"))
         self.wanted = {"segment_mib": segment_mib, "segments": count, "scale": scale, "rows": rows}
 
     def prepare(self):
@@ -140,6 +166,7 @@ class Inputs:
             with open(made, encoding="utf-8") as file:
                 facts = json.load(file)
             same = all(facts[key] == self.wanted[key] for key in ("segment_mib", "scale", "rows"))
+            same = same and facts["version"] == command([self.server.program("postgres"), "--version"]).strip()
             if same and facts["segments"] >= self.wanted["segments"]:
                 return facts
         shutil.rmtree(self.directory, ignore_errors=True)
@@ -156,6 +183,8 @@ class Inputs:
         server = self.server
         server.archive_with("exit 0")
         server.initialise(self.wanted["segment_mib"])
+        if self.encrypted:
+            server.encrypt(os.path.join(self.directory, "keyring"))
         server.start()
         try:
             print("bench: making a database and WAL, once for all", flush=True)

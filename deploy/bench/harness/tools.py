@@ -16,6 +16,10 @@ from harness.server import PORT, USER, command
 class Tool:
     """One participant. `home` holds its configuration, keys, repository and log; `data` is the cluster's data directory."""
 
+    # The level of Zstandard, and whether pg_tde encrypts the tables. The benchmark sets both once, for all participants.
+    level = 1
+    encrypted = False
+
     def __init__(self, name, home, program, data, environment):
         self.name = name
         self.home = home
@@ -82,11 +86,10 @@ class Tool:
 
 
 class Tidemark(Tool):
-    """`workers` None is the default (one a processor)."""
+    """With its defaults, but for the level and a checkpoint as fast as pgBackRest's."""
 
-    def __init__(self, name, home, program, data, environment, workers=None):
+    def __init__(self, name, home, program, data, environment):
         super().__init__(name, home, program, data, environment)
-        self.workers = workers
         self.configuration = os.path.join(home, "tidemark.yaml")
 
     def _configure(self, sockets, root=None):
@@ -98,7 +101,7 @@ class Tidemark(Tool):
         lines += ["repository:", *self._place()]
         lines += ["keys:", f'  memory: "{self.home}"', "  provider:", f'    box: {{ file: "{self.home}/box.key" }}']
         lines += ["  recipients:", "    - { provider: box }"]
-        lines += ["limits:", f"  workers: {self.workers}"] if self.workers else []
+        lines += [f"compression: {{ level: {self.level} }}", "backup: { checkpoint: fast }"]
         with open(self.configuration, "w", encoding="utf-8") as file:
             file.write("\n".join(lines) + "\n")
         self.sockets = sockets
@@ -238,7 +241,7 @@ class TidemarkStopped(Tidemark):
 
 
 class PgBackRest(Tool):
-    """zst level 3, aes-256-cbc, process-max as given; everything else as it comes, durability included."""
+    """Zstandard at the same level as Tidemark, aes-256-cbc, process-max as given; everything else as it comes, durability included."""
 
     def __init__(self, name, home, program, data, environment, processes, asynchronous="n"):
         super().__init__(name, home, program, data, environment)
@@ -253,7 +256,7 @@ class PgBackRest(Tool):
             "repo1-cipher-pass": base64.b64encode(bytes(range(48))).decode(),
             "repo1-retention-full": "100",
             "compress-type": "zst",
-            "compress-level": "3",
+            "compress-level": str(self.level),
             "process-max": str(self.processes),
             "archive-async": self.asynchronous,
             "start-fast": "y",
@@ -263,6 +266,9 @@ class PgBackRest(Tool):
             "log-path": self.home + "/log-files",
             "spool-path": self.home + "/spool",
         }
+        options |= self._place()
+        if self.encrypted:
+            options["checksum-page"] = "n"  # it cannot decrypt the pages, so all their checksums would seem wrong
         version = [int(part) for part in re.findall("[0-9]+", command([self.program, "version"], env=self.environment))[:2]]
         if version >= [2, 46]:
             options |= {"repo1-bundle": "y", "repo1-block": "y"}
@@ -275,6 +281,9 @@ class PgBackRest(Tool):
         os.chmod(self.configuration, 0o600)
         for name in ("lock", "log-files", "spool"):
             os.makedirs(os.path.join(self.home, name), 0o700)
+
+    def _place(self):
+        return {}
 
     def _make_repository(self):
         self._run(["--config", self.configuration, "--stanza=bench", "--no-online", "stanza-create"])
@@ -311,3 +320,38 @@ class PgBackRest(Tool):
 
     def verify(self) -> str:
         return self._of_stanza("verify")
+
+
+class PgBackRestBucket(PgBackRest):
+    """With its repository in a bucket, which answers `delay` seconds later than it could. Needs a pgBackRest that speaks plain HTTP."""
+
+    def __init__(self, name, home, program, data, environment, processes, gateway, delay):
+        super().__init__(name, home, program, data, environment, processes)
+        self.bucket = "bench-" + re.sub("[^a-z0-9]+", "-", name.lower())
+        self.repository = os.path.join(gateway.data, self.bucket)
+        self.endpoint = gateway.endpoint(delay)
+        self.sockets = None
+
+    def prepare(self, sockets):
+        self.sockets = sockets
+        shutil.rmtree(self.home, ignore_errors=True)
+        shutil.rmtree(self.repository, ignore_errors=True)
+        os.makedirs(self.home, 0o700)
+        os.mkdir(self.repository)
+        self._configure(sockets)
+        self._make_repository()
+
+    def reset(self):
+        self.prepare(self.sockets)
+
+    def _place(self):
+        return {
+            "repo1-type": "s3",
+            "repo1-path": "/bench",
+            "repo1-s3-bucket": self.bucket,
+            "repo1-s3-endpoint": self.endpoint,
+            "repo1-s3-region": "us-east-1",
+            "repo1-s3-uri-style": "path",
+            "repo1-s3-key": ACCESS,
+            "repo1-s3-key-secret": SECRET,
+        }
