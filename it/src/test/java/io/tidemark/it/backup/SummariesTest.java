@@ -160,10 +160,7 @@ final class SummariesTest {
                 .findFirst()
                 .orElseThrow()
                 .substring("backup ".length());
-        // PostgreSQL stops at the consistent point only when it reads a record after it.
-        try (Connection session = origin.connect()) {
-            Cluster.archiveEverything(session);
-        }
+        // The standby's backup ends with the archive's last segment, so no record follows the consistent point.
         PostgresServer copy = restore(cluster, "--backup", label, "--immediate");
         copy.start();
         try {

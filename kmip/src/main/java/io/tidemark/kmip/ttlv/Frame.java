@@ -32,7 +32,7 @@ public final class Frame {
                     "the message begins with tag 0x%06X and type 0x%02X, not as a %s does", tag, type, expected);
         }
         if (length % 8 != 0) {
-            throw MalformedMessage.of("the message announces %d bytes, no multiple of 8", length);
+            throw MalformedMessage.of("the message announces %d bytes, not a multiple of 8", length);
         }
         if (length > limits.frameBytes() - HEADER_BYTES) {
             throw MalformedMessage.of(

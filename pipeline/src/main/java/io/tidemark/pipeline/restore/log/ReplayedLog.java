@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -107,6 +108,15 @@ public final class ReplayedLog {
      */
     public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records) {
         return records(segment, records, file -> false);
+    }
+
+    /** Returns where the last record of the segment before a segment border begins. Empty if no record begins in it. */
+    public Optional<Lsn> lastRecordBefore(Lsn border) {
+        AtomicReference<@Nullable Lsn> last = new AtomicReference<>();
+        return awaitOptional(records(
+                        segmentAt(border.plus(-1)),
+                        record -> last.set(record.start().lsn()))
+                .then(Mono.<Lsn>fromSupplier(last::get)));
     }
 
     /** @param movedCatalogs as for {@link WalReader} */

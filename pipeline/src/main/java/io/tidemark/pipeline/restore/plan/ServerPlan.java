@@ -188,13 +188,20 @@ final class ServerPlan {
 
     /**
      * A standby's backup with its own WAL may end after PostgreSQL calls it consistent. And PostgreSQL may notice the target {@code immediate}
-     * only at the next record, which the backup does not have. Source: PostgreSQL 17, {@code recoveryStopsAfter} (xlogrecovery.c).
+     * only at the next record, which neither the backup has, nor an archive that ends with the backup. Source: PostgreSQL 17, {@code recoveryStopsAfter} (xlogrecovery.c).
      */
     private RestoreRequest toLastRecord(RestoreRequest aimed) {
+        if (aimed.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
+            return aimed;
+        }
         Lsn last = draft.backup().lastRecord();
-        return aimed.target().kind() != RecoveryTarget.Kind.IMMEDIATE
-                        || last == null
-                        || last.equals(draft.backup().redo())
+        if (last == null
+                && draft.wal().through() != null
+                && draft.wal().streamedEnd() == null
+                && draft.walEnd().equals(draft.backup().stop().lsn())) {
+            last = draft.log().lastRecordBefore(draft.walEnd()).orElse(null);
+        }
+        return last == null || !last.isAfter(draft.backup().redo())
                 ? aimed
                 : aimed.withInclusion(RestoreRequest.Inclusion.INCLUSIVE).withTarget(new RecoveryTarget.Position(last));
     }
