@@ -208,7 +208,7 @@ public final class ReplayedSettings {
                 .doOnNext(report -> {
                     if (form.isStreamed()) {
                         // Nobody has inspected streamed WAL when it was stored.
-                        tde.compareAndSet(false, report.tdeFrom() != null);
+                        tde.compareAndSet(/* expectedValue= */ false, report.tdeFrom() != null);
                         note(inspector.facts(report.badRecords()));
                     }
                 })
