@@ -59,7 +59,7 @@ final class ConfigurationReaderTest {
             box: { file: /etc/tidemark/box.key }
           recipients:
             - { provider: box }
-            - { recovery: /etc/tidemark/recovery.pub }
+            - { recovery: /etc/tidemark/recovery.key.pub }
         archive-push: { deadline: 90s }
         archive-get: { deadline: 2m, patience: 0s }
         limits: { memory: 64MiB, workers: 3, upload: null }
