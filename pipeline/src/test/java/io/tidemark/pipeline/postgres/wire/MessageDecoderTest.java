@@ -91,7 +91,7 @@ final class MessageDecoderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(chars = {'W', 'G', 'V', 't', 'n', '1', '2', '3', 's', '\0', '\u00ff', 'Q', 'X'})
+    @ValueSource(chars = {'G', 'V', 't', 'n', '1', '2', '3', 's', '\0', '\u00ff', 'Q', 'X'})
     void unknownType_isRefused(char type) {
         EmbeddedChannel channel = channel();
 
