@@ -100,7 +100,7 @@ final class RivalBranchesTest {
                 .anySatisfy(line -> assertThat(line)
                         .contains(wal.first().name(3), "stored first", "4 segments to 000000010000000000000006")
                         .contains("node db1", "last transaction at \"2026-11-27 03:"))
-                .anySatisfy(line -> assertThat(line).contains(wal.second().name(3), "rival", "1 segment,"));
+                .anySatisfy(line -> assertThat(line).contains(wal.second().name(3), "conflicting WAL", "1 segment,"));
         assertThat(target).doesNotExist();
     }
 

@@ -35,7 +35,7 @@ public final class PlanText {
         }
         lines.addAll(directories(plan));
         if (plan.request().lineage() == RestoreRequest.Lineage.COPY) {
-            lines.add("copy        archiving and subscriptions are off; before DROP SUBSCRIPTION read docs/copies.md");
+            lines.add("copy        archiving and subscriptions are off; read docs/copies.md before you change them");
         }
         plan.notes().stream()
                 .filter(note -> !PlanNotes.isRoutine(note))
