@@ -86,13 +86,13 @@ def open_below(root, name):
         found = os.open(parts[-1], os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
     except OSError as e:
         if e.errno in (errno.ELOOP, errno.ENOTDIR, errno.ENXIO):
-            raise Refused(INTEGRITY, f"{name} is no regular file, or lies behind a link") from None
+            raise Refused(INTEGRITY, f"{name} is not a regular file, or is behind a link") from None
         raise
     finally:
         os.close(directory)
     if not stat.S_ISREG(os.fstat(found).st_mode):
         os.close(found)
-        raise Refused(INTEGRITY, f"{name} is no regular file")
+        raise Refused(INTEGRITY, f"{name} is not a regular file")
     return found
 
 
@@ -115,7 +115,7 @@ def strict_json(content, what):
         return made
 
     def refuse(text):
-        raise ValueError("a number that is no integer")
+        raise ValueError("a number that is not an integer")
 
     try:
         return json.loads(
@@ -123,7 +123,7 @@ def strict_json(content, what):
         )
     except (ValueError, RecursionError):
         # the parser's message is left out, because the text can be a keyset
-        raise Refused(INTEGRITY, f"{what} is no strict JSON") from None
+        raise Refused(INTEGRITY, f"{what} is not strict JSON") from None
 
 
 def field(record, name, kind, what):
@@ -142,7 +142,7 @@ def read_marker(root):
     try:
         marker = strict_json(read_below(root, "tidemark.json", 1 << 16), "tidemark.json")
     except FileNotFoundError:
-        raise Refused(USAGE, f"{root} holds no tidemark.json: it is no root of a cluster") from None
+        raise Refused(USAGE, f"{root} holds no tidemark.json: it is not the root of a cluster") from None
     if field(marker, "format", int, "tidemark.json") != 1:
         raise Refused(INTEGRITY, f"tidemark.json is of format {marker['format']}, this program knows 1")
     cluster = field(marker, "cluster", str, "tidemark.json")
@@ -360,7 +360,7 @@ def open_keyset(root_directory, cluster, opener, root):
             return keys
     if refusals:
         raise Refused(INTEGRITY, f"no generation of the keyset can be used: {refusals[0]}")
-    raise Refused(KEY, f"this {opener.kind} key ({opener.name}) is no recipient of any of {len(names)} generations")
+    raise Refused(KEY, f"this {opener.kind} key ({opener.name}) is not a recipient of any of {len(names)} generations")
 
 
 def varint(data, at):
@@ -400,7 +400,7 @@ def read_keyset(plain, what):
             message = protobuf(base64.b64decode(field(data, "value", str, "a key"), validate=True))
             parameters = protobuf(message.get(2, b""))
         except (ValueError, IndexError, TypeError, binascii.Error):
-            raise Refused(INTEGRITY, "a key of the keyset is no Tink key") from None
+            raise Refused(INTEGRITY, "a key of the keyset is not a Tink key") from None
         if (
             field(data, "typeUrl", str, "a key") != "type.googleapis.com/google.crypto.tink.AesGcmHkdfStreamingKey"
             or field(data, "keyMaterialType", str, "a key") != "SYMMETRIC"
@@ -432,7 +432,7 @@ class SealedObject:
         self.length = os.fstat(descriptor).st_size
         header = os.pread(descriptor, HEADER, 0)
         if self.length < HEADER + TAG or header[0] != HEADER:
-            raise Refused(INTEGRITY, f"{name} is no sealed object")
+            raise Refused(INTEGRITY, f"{name} is not an encrypted object")
         self.segments = -(-self.length // SEGMENT)
         self.nonce_prefix = header[33:40]
         associated = f"tidemark:1:{cluster}:{name}".encode("utf-8")

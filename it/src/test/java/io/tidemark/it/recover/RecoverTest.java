@@ -326,9 +326,9 @@ class RecoverTest {
         assertThat(outcome.bytes()).isEqualTo(file);
         assertThat(outcome.err())
                 .contains("keys/00000002.json opens, but not to the keyset that it commits to")
-                .contains("keys/00000003.json is no strict JSON")
-                .contains("keys/00000004.json is no strict JSON")
-                .contains("keys/00000005.json is no strict JSON")
+                .contains("keys/00000003.json is not strict JSON")
+                .contains("keys/00000004.json is not strict JSON")
+                .contains("keys/00000005.json is not strict JSON")
                 .contains("keys/00000006.json says that it is another generation")
                 .contains("keys/00000007.json is of format 2")
                 .contains("keys/00000009.json is not a regular file");
