@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.scheduler.Schedulers;
 
-/** No timeout ends a session of Tidemark, whether it is set for the server, the database, the role or the connection. */
+/** No timeout of the user ends a session of Tidemark, whether it is set for the server, the database, the role or the connection. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class ServerTimeoutsTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -79,7 +79,7 @@ final class ServerTimeoutsTest {
                     if (mode == SessionMode.SQL || !timeout.equals("transaction_timeout")) {
                         assertThat(session.show(timeout).block(LIMIT))
                                 .as(timeout + " of " + mode)
-                                .isEqualTo("0");
+                                .isEqualTo(expected(timeout, mode));
                     }
                 }
                 session.close().block(LIMIT);
@@ -87,5 +87,10 @@ final class ServerTimeoutsTest {
         } finally {
             loops.close().block(LIMIT);
         }
+    }
+
+    /** The server must drop a receiver that has gone silent. Otherwise its slot stays in use, and no other receiver can take it. */
+    private static String expected(String timeout, SessionMode mode) {
+        return mode == SessionMode.STREAMING && timeout.equals("wal_sender_timeout") ? "1min" : "0";
     }
 }

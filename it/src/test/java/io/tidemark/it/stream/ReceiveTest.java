@@ -214,6 +214,29 @@ final class ReceiveTest {
         assertRefused(setBack, 4, "differs from what was streamed before");
     }
 
+    @Test
+    void serverWithPgTde_isRefusedOverANetworkWithoutTls() throws Exception {
+        cluster.initRepositories();
+        // The receiver knows pg_tde by this setting, which a server without the extension shows too once it is set.
+        PostgresServer server =
+                cluster.newServer(cluster.isEncrypted() ? Map.of() : Map.of("pg_tde.wal_encrypt", "off"));
+        server.start();
+
+        try (NetworkPort port = NetworkPort.leadingTo(server.port());
+                Connection session = server.connect()) {
+            String connection = cluster.connection(server) + " " + port.conninfo();
+            Programs.Outcome refused = cluster.start(
+                            "receive", "--set", "cluster.prod.receive.connection=" + connection)
+                    .outcome(Duration.ofMinutes(1));
+
+            assertThat(refused.exit()).as(refused.said()).isEqualTo(8);
+            assertThat(refused.errors()).contains("has pg_tde", "sslmode=verify-full");
+            assertThat(WalReceiver.pieces(cluster, "local")).isEmpty();
+            assertThat(Cluster.text(session, "SELECT count(*) FROM pg_replication_slots"))
+                    .isEqualTo("0");
+        }
+    }
+
     private void assertRefused(PostgresServer server, int exit, String why) {
         Programs.Outcome refused = WalReceiver.start(cluster, server).outcome();
         assertThat(refused.exit()).as(refused.said()).isEqualTo(exit);

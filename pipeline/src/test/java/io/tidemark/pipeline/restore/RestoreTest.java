@@ -186,12 +186,13 @@ final class RestoreTest {
     }
 
     @Test
-    void immediate_withoutAnyRecordBehindTheCheckpoint_setsNoTarget() {
+    void immediate_withoutAnyRecordBehindTheCheckpoint_setsNoTargetAndFetchesNoWal() {
         withOwnWal(TestBackup.ofDirectory(STOPPED)).store(repository);
 
         RestorePlan plan = plan(RestoreRequest.latest(target).withTarget(new RecoveryTarget.Immediate()));
 
         assertThat(plan.settings()).contains(new ServerSetting("recovery_target", ""));
+        assertThat(plan.settings().get(0).value()).contains("archive-get", " --after-timeline 1 ");
     }
 
     @Test

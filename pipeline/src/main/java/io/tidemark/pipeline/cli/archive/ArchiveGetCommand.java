@@ -67,6 +67,13 @@ public final class ArchiveGetCommand implements Verb {
     String streamed;
 
     @Option(
+            names = "--after-timeline",
+            paramLabel = "N",
+            description = "Fetch segments of later timelines only. Written by restore.")
+    @Nullable
+    String afterTimeline;
+
+    @Option(
             names = "--branch",
             paramLabel = "FILE",
             description = "Says which of several contents a file has for this server. Written by restore.")
@@ -120,6 +127,9 @@ public final class ArchiveGetCommand implements Verb {
     /** @param workingDirectory of the process that asks */
     public Mono<ExitCode> answered(
             CommandContext context, ClusterSettings cluster, Path workingDirectory, Fetching fetching) {
+        if (isSkipped()) {
+            return Mono.just(ExitCode.ABSENT);
+        }
         return Mono.fromCallable(() -> Origin.find(cluster.dataDirectory(), workingDirectory))
                 .subscribeOn(context.files())
                 .flatMap(origin -> {
@@ -156,6 +166,21 @@ public final class ArchiveGetCommand implements Verb {
                         ? ChosenBranch.in(origin.directory())
                         : ChosenBranch.at(origin.directory().resolve(branch)),
                 streamed == null ? null : position(streamed));
+    }
+
+    /** History files are always fetched, because a server that is promoted must see which timelines are taken. */
+    private boolean isSkipped() {
+        if (afterTimeline == null) {
+            return false;
+        }
+        if (!afterTimeline.matches("[0-9]{1,10}")) {
+            throw new UsageError("--after-timeline '" + afterTimeline + "', expected a number such as 2");
+        }
+        long last = Long.parseLong(afterTimeline);
+        return WalFileName.parse(file)
+                .flatMap(WalFileName::segment)
+                .filter(segment -> segment.timeline().number() <= last)
+                .isPresent();
     }
 
     private static Lsn position(String text) {

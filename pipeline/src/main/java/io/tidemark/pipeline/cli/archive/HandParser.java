@@ -24,6 +24,7 @@ public final class HandParser {
     private @Nullable String through;
     private @Nullable String branch;
     private @Nullable String streamed;
+    private @Nullable String afterTimeline;
     private boolean standby;
     private @Nullable String asOf;
     private Verbosity verbosity = Verbosity.NORMAL;
@@ -38,9 +39,10 @@ public final class HandParser {
         if (!parser.repositories.isEmpty()
                 || parser.through != null
                 || parser.branch != null
-                || parser.streamed != null) {
+                || parser.streamed != null
+                || parser.afterTimeline != null) {
             throw new UsageError(
-                    "archive-push has no --repository, --through, --streamed and --branch: it writes to every repository");
+                    "archive-push has no --repository, --through, --streamed, --after-timeline and --branch: it writes to every repository");
         }
         if (parser.standby) {
             throw new UsageError(
@@ -68,6 +70,7 @@ public final class HandParser {
         command.through = parser.through;
         command.branch = parser.branch;
         command.streamed = parser.streamed;
+        command.afterTimeline = parser.afterTimeline;
         command.standby = parser.standby;
         command.asOf = parser.asOf;
         return new Invocation(command, parser.options());
@@ -128,6 +131,7 @@ public final class HandParser {
             case "--through" -> through = value;
             case "--branch" -> branch = value;
             case "--streamed" -> streamed = value;
+            case "--after-timeline" -> afterTimeline = value;
             default -> throw new IllegalStateException("takesValue and option disagree about " + name);
         }
     }

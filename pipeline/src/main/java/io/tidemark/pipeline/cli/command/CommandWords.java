@@ -55,6 +55,7 @@ public final class CommandWords {
                     "--repository-as-of",
                     "--through",
                     "--streamed",
+                    "--after-timeline",
                     "--branch" -> true;
             default -> false;
         };

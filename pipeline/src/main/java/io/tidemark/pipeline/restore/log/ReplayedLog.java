@@ -110,12 +110,14 @@ public final class ReplayedLog {
         return records(segment, records, file -> false);
     }
 
-    /** Returns where the last record of the segment before a segment border begins. Empty if no record begins in it. */
-    public Optional<Lsn> lastRecordBefore(Lsn border) {
+    /** Returns where the last record before a position begins. Empty if none begins in the segment that has the byte before it. */
+    public Optional<Lsn> lastRecordBefore(Lsn end) {
         AtomicReference<@Nullable Lsn> last = new AtomicReference<>();
-        return awaitOptional(records(
-                        segmentAt(border.plus(-1)),
-                        record -> last.set(record.start().lsn()))
+        return awaitOptional(records(segmentAt(end.plus(-1)), record -> {
+                    if (record.start().lsn().isBefore(end)) {
+                        last.set(record.start().lsn());
+                    }
+                })
                 .then(Mono.<Lsn>fromSupplier(last::get)));
     }
 

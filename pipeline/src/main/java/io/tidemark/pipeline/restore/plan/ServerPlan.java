@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptWal;
@@ -137,9 +138,17 @@ final class ServerPlan {
     private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
         // A standby gets the last WAL from its primary.
         Lsn streamed = request.standby() == null ? draft.wal().streamedEnd() : null;
-        String command = restoreCommand.text(
-                repositories, draft.completeThrough(), streamed, draft.branch().chosen());
+        // Without a target, recovery would also replay the WAL that is archived after this plan.
+        String command = hasNothingToReplay()
+                ? restoreCommand.textWithoutWalOf(
+                        draft.path().timeline(), repositories, draft.branch().chosen())
+                : restoreCommand.text(
+                        repositories,
+                        draft.completeThrough(),
+                        streamed,
+                        draft.branch().chosen());
         if (streamed != null
+                && !hasNothingToReplay()
                 && draft.replayEnd()
                         .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
             notes.add("the last WAL, up to " + streamed + ", comes from the pieces that tidemark receive has streamed");
@@ -169,21 +178,27 @@ final class ServerPlan {
         if (fork != null) {
             return request.endingBefore(fork);
         }
-        return isEndOfOwnWal() ? request.withTarget(new RecoveryTarget.Latest()) : request;
+        return hasNothingToReplay() ? request.withTarget(new RecoveryTarget.Latest()) : request;
     }
 
     /**
-     * Without WAL after the backup, recovery finds no record after the checkpoint. PostgreSQL then never reports that a target
-     * was reached, not even {@code immediate}.
+     * Returns whether the target is {@code immediate}, and the checkpoint in the backup's own WAL is the last record that there is.
+     * PostgreSQL then never reports that a target was reached, so it gets none.
      */
-    private boolean isEndOfOwnWal() {
-        Lsn last = draft.backup().lastRecord();
+    private boolean hasNothingToReplay() {
+        Header backup = draft.backup();
+        return request.standby() == null
+                && request.target().kind() == RecoveryTarget.Kind.IMMEDIATE
+                && walEndsWithBackup()
+                && (backup.backupLabel() == null || backup.redo().equals(backup.lastRecord()));
+    }
+
+    private boolean walEndsWithBackup() {
         Lsn streamed = draft.wal().streamedEnd();
-        return request.target().kind() == RecoveryTarget.Kind.IMMEDIATE
-                && (draft.wal().through() == null
-                        || streamed != null
-                                && streamed.distanceFrom(draft.backup().stop().lsn()) < Long.BYTES)
-                && (last == null || last.equals(draft.backup().redo()));
+        return draft.wal().through() == null
+                || (streamed == null ? draft.walEnd() : streamed)
+                                .distanceFrom(draft.backup().stop().lsn())
+                        < Long.BYTES;
     }
 
     /**
@@ -195,11 +210,8 @@ final class ServerPlan {
             return aimed;
         }
         Lsn last = draft.backup().lastRecord();
-        if (last == null
-                && draft.wal().through() != null
-                && draft.wal().streamedEnd() == null
-                && draft.walEnd().equals(draft.backup().stop().lsn())) {
-            last = draft.log().lastRecordBefore(draft.walEnd()).orElse(null);
+        if (last == null && draft.wal().through() != null && walEndsWithBackup()) {
+            last = draft.log().lastRecordBefore(draft.backup().stop().lsn()).orElse(null);
         }
         return last == null || !last.isAfter(draft.backup().redo())
                 ? aimed

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.host.ShellWord;
@@ -40,6 +41,25 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
      */
     public String text(
             List<String> repositories, @Nullable WalSegmentName through, @Nullable Lsn streamed, ChosenBranch branch) {
+        List<String> options = new ArrayList<>();
+        if (through != null) {
+            options.addAll(List.of("--through", through.toString()));
+        }
+        if (streamed != null) {
+            options.addAll(List.of("--streamed", streamed.toString()));
+        }
+        return text(repositories, options, branch);
+    }
+
+    /**
+     * Returns the command for a recovery that must replay nothing from the archive. It still fetches history files, and the WAL of
+     * later timelines, which a standby of the restored server needs.
+     */
+    public String textWithoutWalOf(TimelineId timeline, List<String> repositories, ChosenBranch branch) {
+        return text(repositories, List.of("--after-timeline", Long.toString(timeline.number())), branch);
+    }
+
+    private String text(List<String> repositories, List<String> options, ChosenBranch branch) {
         List<String> words = new ArrayList<>();
         words.add(launcher.toString());
         words.addAll(configuration.get());
@@ -48,14 +68,7 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
             words.add("--repository");
             words.add(repository);
         }
-        if (through != null) {
-            words.add("--through");
-            words.add(through.toString());
-        }
-        if (streamed != null) {
-            words.add("--streamed");
-            words.add(streamed.toString());
-        }
+        words.addAll(options);
         if (!branch.isNone()) {
             words.add("--branch");
             words.add(ChosenBranch.FILE);

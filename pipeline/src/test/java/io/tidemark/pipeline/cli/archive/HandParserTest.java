@@ -37,6 +37,7 @@ final class HandParserTest {
             {"archive-get", "000000010000000000000001", "pg_wal/RECOVERYXLOG"},
             {"archive-get", "--repository", "a", "f", "--repository=b", "p", "--through", "00000001000000000000000F"},
             {"archive-get", "--through=000000010000000000000017", "--branch", "tidemark.branch", "f", "p"},
+            {"archive-get", "--after-timeline", "3", "f", "p"},
             {"--set", "a=b", "--quiet", "--cluster=c", "archive-get", "f", "p"},
         };
         for (String[] line : lines) {
@@ -60,6 +61,7 @@ final class HandParserTest {
             {"archive-push", "a", "--config"},
             {"archive-push", "a", "--repository", "r"},
             {"archive-push", "a", "--branch", "f"},
+            {"archive-push", "a", "--after-timeline", "3"},
             {"archive-get", "a"},
             {"archive-get", "a", "b", "c"},
             {"archive-get", "a", "b", "--to", "c"},
