@@ -220,7 +220,8 @@ final class BaseBackupTest {
                     .isInstanceOfSatisfying(
                             PostgresFailed.class,
                             failure -> assertThat(failure.hint())
-                                    .contains("let the role replicate: alter role tidemark replication"));
+                                    .contains(
+                                            "let the role of this connection replicate: ALTER ROLE name REPLICATION"));
             ClientUnderTest.await(connection.close());
         }
     }

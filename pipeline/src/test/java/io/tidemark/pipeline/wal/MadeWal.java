@@ -303,9 +303,7 @@ public final class MadeWal {
     /** Adds a switch record, and zeros up to the next segment. */
     public Lsn switched() {
         Lsn at = parts(0, 0x40, 0, new byte[0]);
-        while (out.size() % segmentBytes != 0) {
-            out.write(0);
-        }
+        out.writeBytes(new byte[Math.floorMod(-out.size(), segmentBytes)]);
         return at;
     }
 

@@ -69,7 +69,7 @@ public final class ServerErrors {
 
     private static String privilege(String message) {
         return message.contains("replication") || message.contains("WAL sender") || message.contains("REPLICATION")
-                ? "let the role replicate: alter role " + ROLE + " replication"
+                ? "let the role of this connection replicate: ALTER ROLE name REPLICATION"
                 : "grant the role what it lacks; tidemark check prints the SQL";
     }
 }
