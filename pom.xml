@@ -758,6 +758,33 @@
       </properties>
     </profile>
     <profile>
+      <!-- With "fast", this is how "tidemark demo" builds a fresh clone. It compiles no test. -->
+      <id>demo</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.self="override"/>
+              <proc>none</proc>
+            </configuration>
+          </plugin>
+          <plugin>
+            <!-- The modules depend on each other's test jars, so these must exist, even if they are empty. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- mvn -Ppackages -DskipTests package: what users install, in deploy/packages/target -->
       <id>packages</id>
       <modules>

@@ -97,7 +97,7 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Only for the demo. The build copies it beside the product; packages do not contain it. -->
+    <!-- Only for the demo. The build copies it into the directory demo, which only the demo has on its class path. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>

@@ -1,10 +1,30 @@
 # Finds Java and sets its options. bin/tidemark includes this file, which uses that script's functions and variables.
 
+# Builds what the demo runs, and nothing else: no tests and no checks. Java's optimizing compiler is off, to leave Maven both cores.
+build_for_demo() {
+    cd "$bin/../.." || return
+    MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -Pfast,demo -pl deploy -am package </dev/null 2>&1 && echo 'tidemark: built'
+}
+# Turns Maven's output into a line for each module and for every 50 downloads, and passes on its errors. Fails unless the build has succeeded.
+show_progress() {
+    downloads=0 line=''
+    while IFS= read -r line; do
+        case $line in
+            *'tidemark: built') return 0 ;;
+            '[INFO] Building '*' ['*/*']') module=${line#* Building } && echo "  [${line##* \[} ${module%% [0-9]*}" ;;
+            '[INFO] Compiling '*) line=${line#* Compiling } && echo "        compiling ${line%% with *}" ;;
+            *'Downloaded from '*) downloads=$((downloads + 1)) && [ $((downloads % 50)) != 0 ] || echo "        $downloads files downloaded" ;;
+            *'[INFO]'* | '[WARNING]'* | *'Downloading from '*) ;;
+            *[a-z][a-z]*) printf '%s\n' "$line" ;;
+        esac
+    done
+    return 1
+}
 # Only the demo builds the source tree, and it says so.
 if [ "$verb" = demo ] && [ -f "$bin/../../pom.xml" ] && [ ! -d "$lib/../demo" ]; then
     command -v mvn >/dev/null || give_up 2 "this source tree is not built, and there is no mvn in PATH to build it with"
-    echo "tidemark: this source tree is not built yet: running mvn -DskipTests package (some minutes the first time)" >&2
-    (cd "$bin/../.." && mvn -q -B -DskipTests package) >&2 </dev/null || give_up 70 "the build failed: see above"
+    echo "tidemark: this source tree is not built yet, so Maven builds it first" >&2
+    build_for_demo | show_progress >&2 || give_up 70 "the build failed: see above"
     echo "tidemark: built" >&2
 fi
 

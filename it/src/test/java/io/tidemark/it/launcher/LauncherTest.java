@@ -457,6 +457,34 @@ final class LauncherTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, tidemark: built", "1, tidemark: the build failed"})
+    void demoInAFreshClone_showsTheProgressAndTheErrorsOfTheBuild(int code, String ending)
+            throws IOException, InterruptedException {
+        Path clone = directory.resolve("clone");
+        Path bin = Files.createDirectories(clone.resolve("deploy/bin"));
+        Files.createFile(clone.resolve("pom.xml"));
+        Files.copy(installation.launcher(), bin.resolve("tidemark"));
+        Files.copy(installation.launcher().resolveSibling("java.sh"), bin.resolve("java.sh"));
+        Files.writeString(bin.resolve("mvn"), """
+        #!/bin/sh
+        printf '\\033[0m[INFO] Scanning for projects...\\n'
+        echo '[INFO] Building Tidemark: KMIP client 0.1.0-SNAPSHOT     [3/6]'
+        echo '[INFO] Compiling 118 source files with javac'
+        echo '[ERROR] the disk is full'
+        printf '\\033[0m'
+        """ + "exit " + code);
+        Files.setPosixFilePermissions(bin.resolve("mvn"), PosixFilePermissions.fromString("rwx------"));
+
+        Launch.Ended ended = Launch.of(bin.resolve("tidemark"), "demo")
+                .with("PATH", bin.toString())
+                .run();
+
+        assertThat(ended.said())
+                .contains("[3/6] Tidemark: KMIP client\n", "compiling 118 source files\n", "the disk is full", ending)
+                .doesNotContain("Scanning");
+    }
+
     @Test
     void script_passesSyntaxChecksAndShellcheck() throws IOException, InterruptedException {
         for (String shell : new String[] {"sh", "dash", "bash --posix"}) {
