@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>crypto</artifactId>
-  <name>Tidemark: sealing, keysets, pg_tde ciphers</name>
+  <name>Tidemark: encryption, keysets, pg_tde ciphers</name>
   <properties>
     <jmh.skip>false</jmh.skip>
     <!-- how long the fuzzer looks, in seconds -->

@@ -20,7 +20,7 @@ If NAME is a WAL segment that was never archived, it is put together from stream
 recovery ends there. A hole between pieces is an error.
 
 A pack is written as its chunks, one after the other, and then its index (JSON lines, from the offset `index` in the
-facts on). --facts writes an object's facts instead of its content. If the recovery key is encrypted, the program asks
+facts on). --facts writes an object's metadata instead of its content. If the recovery key is encrypted, the program asks
 for its passphrase, or reads it from the first line of the file in --passphrase-file.
 
 Exit codes: 0 good; 2 wrong usage; 4 the object is damaged, forged, or from another repository; 5 the key does not fit;
@@ -291,7 +291,7 @@ class RecoveryKey:
                 return serialization.load_pem_private_key(pem, before + passphrase + behind if passphrase else passphrase)
             except (ValueError, TypeError, binascii.Error):
                 continue
-        raise Refused(KEY, "the recovery key does not open: no PEM private key, or another passphrase")
+        raise Refused(KEY, "the recovery key cannot be read: not a PEM private key, or a wrong passphrase")
 
     def is_meant(self, key):
         return key.get("id") == self.id
@@ -325,16 +325,16 @@ def open_generation(content, name, number, cluster, opener, root):
         except (InvalidTag, binascii.Error):
             continue
         if hashlib.sha256(plain).hexdigest() != commitment:
-            raise Refused(INTEGRITY, f"{what} opens, but not to the keyset that it commits to")
+            raise Refused(INTEGRITY, f"{what} decrypts, but not to the keyset that it commits to")
         keys = read_keyset(plain, what)
         found = hkdf(keys[0], b"", f"tidemark:1:{cluster}:root".encode("utf-8"), 16).hex()
         if root == "unknown":
             note(f"WARNING: the root was not checked. This keyset's is {found}: it may be anybody's")
         elif root is not None and root != found:
-            raise Refused(INTEGRITY, f"{what} opens, but its root is {found}, not {root}: it is not this cluster's")
+            raise Refused(INTEGRITY, f"{what} decrypts, but its root is {found}, not {root}: it is not this cluster's")
         return keys
     if meant:
-        raise Refused(INTEGRITY, f"{what} has a recipient for this key ({opener.name}) that does not open: damaged")
+        raise Refused(INTEGRITY, f"{what} has a recipient for this key ({opener.name}) that is corrupt")
     return None
 
 
@@ -469,7 +469,7 @@ class SealedObject:
             try:
                 plain = self.segment(number)
             except InvalidTag:
-                raise Refused(INTEGRITY, f"{self.name} does not open from sealed segment {number} on") from None
+                raise Refused(INTEGRITY, f"{self.name} is corrupt from encrypted segment {number} on") from None
             piece = plain[start - first : end - first]
             if not piece:
                 raise Refused(INTEGRITY, f"{self.name} changed while it was read")
@@ -488,17 +488,17 @@ def read_facts(sealed):
     noticed."""
     length = sealed.plain_length()
     if length < 24:
-        raise Refused(INTEGRITY, f"{sealed.name} has no facts")
+        raise Refused(INTEGRITY, f"{sealed.name} has no metadata")
     magic, size, mark, facts_length = struct.unpack("<II4sI", b"".join(sealed.read(length - 16, length)))
     if (magic, size, mark) != (FOOTER_MAGIC, 8, b"TDMK"):
         raise Refused(INTEGRITY, f"{sealed.name} has no footer")
     frames = length - 16 - facts_length - 8
     if facts_length > MAX_FACTS or frames < 0:
-        raise Refused(INTEGRITY, f"{sealed.name} has facts of {facts_length} bytes")
+        raise Refused(INTEGRITY, f"{sealed.name} has metadata of {facts_length} bytes")
     frame = b"".join(sealed.read(frames, length - 16))
     if struct.unpack("<II", frame[:8]) != (FACTS_MAGIC, facts_length):
-        raise Refused(INTEGRITY, f"{sealed.name} has no facts where its footer says")
-    what = f"the facts of {sealed.name}"
+        raise Refused(INTEGRITY, f"{sealed.name} has no metadata where its footer says")
+    what = f"the metadata of {sealed.name}"
     facts = strict_json(frame[8:], what)
     if field(facts, "format", int, what) != 1:
         raise Refused(INTEGRITY, f"{sealed.name} has format {facts['format']}, this program knows 1")
@@ -547,7 +547,7 @@ def write_file(sealed, facts, frames, skipped: int = 0):
         while piece := zstd.stdout.read(1 << 16):
             size += len(piece)
             if size > facts["size"]:
-                raise Refused(INTEGRITY, f"{sealed.name} expands to more than the {facts['size']} bytes of its facts")
+                raise Refused(INTEGRITY, f"{sealed.name} expands to more than the {facts['size']} bytes in its metadata")
             if not of_frames:
                 digest.update(piece)
             write_all(piece[max(0, skipped - (size - len(piece))) :])
@@ -563,7 +563,7 @@ def write_file(sealed, facts, frames, skipped: int = 0):
     if size != facts["size"] or digest.hexdigest() != facts["sha256"]:
         raise Refused(
             INTEGRITY,
-            f"{sealed.name} is {size} bytes of SHA-256 {digest.hexdigest()}, its facts say {facts['size']} bytes of "
+            f"{sealed.name} is {size} bytes of SHA-256 {digest.hexdigest()}, its metadata says {facts['size']} bytes of "
             f"{facts['sha256']}",
         )
 
@@ -605,7 +605,7 @@ def open_object(root: str, name: str, cluster: str, keys: list[bytes]) -> Sealed
             except Refused as e:
                 note(f"passed over: {e}")
         if len(contents) > 1:
-            raise Refused(INTEGRITY, f"{name} cannot be used, and {len(contents)} different files lie beside it") from None
+            raise Refused(INTEGRITY, f"{name} cannot be used, and {len(contents)} different files are beside it") from None
         if not contents:
             raise
         (sealed,) = contents.values()
@@ -677,7 +677,7 @@ def arguments(words):
     opener.add_argument("--recovery-key", metavar="FILE", help="the private recovery key, X25519 in PEM")
     parser.add_argument("--passphrase-file", metavar="FILE", help="its first line is the recovery key's passphrase")
     parser.add_argument("--root", metavar="HEX", help="the root from the recovery sheet; 'unknown' accepts any, loudly")
-    parser.add_argument("--facts", action="store_true", help="write the object's facts instead of its content")
+    parser.add_argument("--facts", action="store_true", help="write the object's metadata instead of its content")
     parsed = parser.parse_args(words)
     if parsed.recovery_key and not parsed.root:
         parser.error("--recovery-key needs --root: anybody can encrypt to a recovery key, the root tells whose it is")
@@ -688,7 +688,7 @@ def arguments(words):
     if not all(PART.fullmatch(part) for part in parsed.name.split("/")):
         parser.error("NAME is relative to the root: parts of letters, digits, '.', '_' and '-' between slashes")
     if parsed.name == "tidemark.json" or parsed.name.startswith("keys/"):
-        parser.error(f"{parsed.name} is not sealed: read it as it is")
+        parser.error(f"{parsed.name} is not encrypted: read it as it is")
     if sys.stdout.isatty():
         parser.error("OUT is a terminal: write to a file")
     if not shutil.which("zstd"):

@@ -166,7 +166,7 @@ groups:
         annotations:
           summary: "The scheduled `tidemark {{ $labels.command }}` of {{ $labels.cluster }} fails"
           description: >-
-            Its last run has found a fault, or could not be done. In the second case the service tries again at least once an hour.
+            Its last run has found a problem, or could not be done. In the second case the service tries again at least once an hour.
           action: >-
             `tidemark daemon status` says why.
 
@@ -178,7 +178,7 @@ groups:
         annotations:
           summary: "WAL of {{ $labels.cluster }} is missing in {{ $labels.repository }}"
           description: >-
-            Newer WAL is stored behind the gap, but no restore from this repository gets there: it ends where the gap begins.
+            Newer WAL is stored after the gap, but no restore from this repository gets there: it ends where the gap begins.
           action: >-
             `tidemark info` names the missing segments. `tidemark copy --to {{ $labels.repository }}` brings them if another repository has them;
             otherwise run `tidemark backup` now, so that newer moments can be restored again.
@@ -249,7 +249,7 @@ groups:
         annotations:
           summary: "Repository {{ $labels.repository }} is {{ $value }} segments of {{ $labels.cluster }} behind another one"
           description: >-
-            An optional repository catches up by itself once it can be reached. Until then it is no full replacement for the others.
+            An optional repository catches up by itself once it can be reached. Until then it is not a full replacement for the others.
           action: >-
             `tidemark daemon status` says why it is behind. `tidemark copy --to {{ $labels.repository }}` brings at once what it lacks.
 
@@ -300,6 +300,6 @@ groups:
         annotations:
           summary: "The Vault token of {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
           description: >-
-            Nobody has renewed it. Without it no key can be had, and archiving stops.
+            Nobody has renewed it. Without it no key is available, and archiving stops.
           action: >-
             `vault token renew`, or write a new token into its file. Is the agent well that renews it?

@@ -47,17 +47,17 @@ public final class JsonTree {
     public static JsonObject object(ByteBuffer utf8) {
         try (JsonReader in = reader(utf8)) {
             if (in.peek() != JsonToken.BEGIN_OBJECT) {
-                throw new IllegalArgumentException("is no JSON object");
+                throw new IllegalArgumentException("is not a JSON object");
             }
             JsonObject object = new JsonTree(in).object(1);
             if (in.peek() != JsonToken.END_DOCUMENT) {
-                throw new IllegalArgumentException("goes on behind its JSON object");
+                throw new IllegalArgumentException("has more text after its JSON object");
             }
             return object;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("is no UTF-8", e);
+            throw new IllegalArgumentException("is not UTF-8", e);
         } catch (IOException | IllegalStateException | NumberFormatException e) {
-            throw new IllegalArgumentException("is no JSON", e);
+            throw new IllegalArgumentException("is not JSON", e);
         }
     }
 
@@ -118,7 +118,7 @@ public final class JsonTree {
                 in.nextNull();
                 yield JsonNull.INSTANCE;
             }
-            case END_ARRAY, END_OBJECT, END_DOCUMENT, NAME -> throw new IllegalArgumentException("is no JSON");
+            case END_ARRAY, END_OBJECT, END_DOCUMENT, NAME -> throw new IllegalArgumentException("is not JSON");
         };
     }
 

@@ -44,7 +44,7 @@ public final class Wiring {
                 contract);
     }
 
-    private static CommandContext context(Engine engine, CommandContext.Caller caller, Contract contract) {
+    static CommandContext context(Engine engine, CommandContext.Caller caller, Contract contract) {
         return switch (contract) {
             case ARCHIVE_COMMAND ->
                 new CommandContext(engine, caller, Occasion.ONE_FILE_IN, () -> new StderrEvents(caller.console()));

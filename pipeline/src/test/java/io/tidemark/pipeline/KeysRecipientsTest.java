@@ -28,8 +28,8 @@ final class KeysRecipientsTest {
     @Test
     void recipients_asConfigured_canOpenTheGenerationThatCounts() throws Exception {
         assertThat(run(0, "keys", "recipients"))
-                .contains("generation 1, which counts", "opened by key file \"box\"")
-                .contains("configured key file of provider \"box\": can open it");
+                .contains("generation 1, which counts", "recipient key file \"box\"")
+                .contains("configured key file of provider \"box\": can decrypt it");
         assertThat(run(0, "keys", "recipients", "--json"))
                 .contains("\"kind\":\"file\"", "\"standing\":\"recipient\"", "\"used\":1");
     }
@@ -48,15 +48,15 @@ final class KeysRecipientsTest {
 
         assertThat(run(0, with(added, "keys", "recipients")))
                 .contains(
-                        "configured key file of provider \"other\": CANNOT open it: `tidemark keys recipients --apply`");
+                        "configured key file of provider \"other\": CANNOT decrypt it: `tidemark keys recipients --apply`");
         assertThat(run(0, with(added, "keys", "recipients", "--apply")))
-                .contains("generation 2 made with the same 1 keys", "opened by key file \"other\"");
+                .contains("generation 2 made with the same 1 keys", "recipient key file \"other\"");
         assertThat(run(0, with(added, "keys", "recipients", "--apply", "--json")))
                 .contains("\"outcome\":\"unchanged\"");
 
         assertThat(run(0, with(added, "keys", "recipients")))
                 .contains("generation 1, until `tidemark keys prune` deletes it", "generation 2, which counts")
-                .contains("configured key file of provider \"other\": can open it");
+                .contains("configured key file of provider \"other\": can decrypt it");
     }
 
     @Test
@@ -69,7 +69,7 @@ final class KeysRecipientsTest {
         };
 
         assertThat(run(5, with(added, "keys", "recipients")))
-                .contains("configured key file of provider \"other\": cannot be had");
+                .contains("configured key file of provider \"other\": is not available");
     }
 
     private static String[] with(String[] more, String... words) {

@@ -160,7 +160,7 @@ final class MainTest {
                 .singleElement()
                 .asString()
                 .startsWith("tidemark: interrupted: ")
-                .contains("do not start PostgreSQL on it. The same command goes on");
+                .contains("do not start PostgreSQL on it. The same command resumes");
     }
 
     private Ended terminated(String... args) throws Exception {

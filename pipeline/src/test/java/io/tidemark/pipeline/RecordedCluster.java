@@ -19,6 +19,7 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -31,6 +32,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +53,9 @@ final class RecordedCluster {
     final Path directory;
     final Path data;
     private final List<String> settings = new ArrayList<>();
+
+    private Console.Sink sink = Console.Sink.OTHER;
+    private Clock clock = Clock.systemUTC();
 
     record Ended(int code, String said) {}
 
@@ -100,6 +106,16 @@ final class RecordedCluster {
 
     void set(String setting) {
         settings.add(setting);
+    }
+
+    /** Lets the next commands print as to a terminal. */
+    void onTerminal() {
+        sink = Console.Sink.TERMINAL;
+    }
+
+    /** Lets the next commands run that much later than now. */
+    void later(Duration time) {
+        clock = Clock.offset(Clock.systemUTC(), time);
     }
 
     void bringKeyRing() throws IOException {
@@ -201,15 +217,17 @@ final class RecordedCluster {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, /* autoFlush= */ true, StandardCharsets.UTF_8);
         Invocation invocation = Commands.parse(all);
+        Console console = new Console(out, sink, out, sink, invocation.options().verbosity());
         CommandContext context = Wiring.context(
-                invocation.options(),
-                new Console(out, Console.Sink.OTHER, out, Console.Sink.OTHER, GlobalOptions.Verbosity.NORMAL),
+                new Engine(clock, System.getenv()),
+                new CommandContext.Caller(
+                        invocation.options(), console, Path.of("").toAbsolutePath(), InstalledPlace::ofThisProcess),
                 Contract.of(all));
         // A restore writes the path of the launcher into restore_command.
         System.setProperty(
                 "tidemark.launcher", directory.resolve("bin/tidemark").toString());
         ExitCode code = Await.sequential(() -> invocation.verb().run(context))
-                .doOnError(failure -> out.println(ErrorText.of(failure)))
+                .doOnError(failure -> console.err().println(ErrorText.of(failure)))
                 .doOnError(failure -> ExitCode.of(failure) == ExitCode.BUG, failure -> failure.printStackTrace(out))
                 .onErrorResume(failure -> Mono.just(ExitCode.of(failure)))
                 .defaultIfEmpty(ExitCode.DONE)

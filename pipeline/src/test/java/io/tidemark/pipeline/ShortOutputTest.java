@@ -2,16 +2,21 @@ package io.tidemark.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.RecordedCluster.Ended;
+import io.tidemark.pipeline.engine.console.WrappedLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ordinary results must be readable at a glance, so that a problem stands out. */
+/** Results must be readable at a glance, so that a problem stands out. The manual shows the same outputs. */
 final class ShortOutputTest {
+
     @TempDir
     Path directory;
 
@@ -20,74 +25,119 @@ final class ShortOutputTest {
     @BeforeEach
     void backUp() throws IOException {
         cluster = new RecordedCluster(directory);
+        // The recording grows older, and its backups with it.
+        cluster.set("cluster.prod.backup.max-age=3650d");
         cluster.at("before").backup();
     }
 
     @Test
+    void backup_printsWhatTheManualShows() throws IOException {
+        cluster.at("keys").archive("89");
+        assertThat(require("backup", "backup.md", cluster.backup())).hasSizeLessThanOrEqualTo(12);
+
+        Files.move(directory.resolve("repository"), directory.resolve("unmounted"));
+        require("backup-failing", "backup.md", cluster.run("backup", "--from-directory", cluster.data.toString()));
+    }
+
+    @Test
     void ordinaryRestore_printsWhatTheManualShows() throws IOException {
-        String said = restore();
+        String said = restore().said();
 
         assertThat(said.lines()).hasSizeLessThanOrEqualTo(12);
         // The recorded backup is of a stopped directory and has no commit after it, which the manual's example has.
         assertThat(said).contains("note        the backup is of a stopped directory");
-        String ordinary =
-                said.replaceAll("(?m)^note .*\n", "").replace("none known since the backup", "2026-11-27 02:58:41Z");
-        assertThat(ordinary.lines()).allMatch(line -> line.length() <= 100);
-        requireInManual(ordinary);
+        require(
+                "restore",
+                "restore.md",
+                new Ended(
+                        0,
+                        said.replaceAll("(?m)^note.*\n", "")
+                                .replace("none known since the backup", "2026-11-27 02:58:41Z")));
     }
 
     @Test
     void verbose_addsTheSettingsAndTheNotesOfEveryCopy() {
-        assertThat(restore("--verbose"))
+        assertThat(restore("--verbose").said())
                 .contains("archive_mode = 'off'", "archiving is off in the copy", "ALTER SYSTEM RESET");
     }
 
     @Test
-    void info_isShortAndOk_untilWalIsMissing() throws IOException {
+    void info_isShortAndOk_untilWalIsLateOrMissing() throws IOException {
         cluster.at("keys").archive("89");
         cluster.backup();
         cluster.at("crashed").archive("AB");
 
-        String healthy = cluster.must("info").said().replace(directory + "/repository", "/backup/tidemark");
+        assertThat(require("info", "restore.md", cluster.must("info"))).hasSizeLessThanOrEqualTo(12);
+        assertThat(cluster.must("info", "--verbose").said())
+                .startsWith("prod: OK, recoverable ")
+                .contains("keyset ", "timeline ");
 
-        assertThat(healthy.lines()).allMatch(line -> line.length() <= 100);
-        requireInManual(healthy);
-        assertThat(cluster.must("info", "--verbose").said()).contains("keyset ", "timeline ");
+        cluster.later(Duration.ofMinutes(185));
+        assertThat(cluster.must("info").said())
+                .startsWith("prod: WARN, recoverable ")
+                .contains("has received no WAL for 3 h", "BACKUP ");
+        cluster.later(Duration.ofDays(4000));
+        assertThat(cluster.must("info").said()).contains("has received no backup for ");
 
+        cluster.later(Duration.ZERO);
         try (Stream<Path> files = Files.walk(directory.resolve("repository"))) {
             for (Path file : files.filter(one -> one.endsWith(RecordedCluster.segment('A')))
                     .toList()) {
                 Files.delete(file);
             }
         }
-        assertThat(cluster.must("info").said()).contains("gap ").doesNotContain("OK");
+        require("info-failing", "troubleshooting.md", cluster.must("info"));
+        require("restore-failing", "troubleshooting.md", restore());
     }
 
-    private static void requireInManual(String output) throws IOException {
-        String manual = Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/restore.md"));
-        assertThat(withoutFigures(manual).contains(withoutFigures(output)))
-                .as("docs/restore.md shows\n%s", output)
-                .isTrue();
+    @Test
+    void check_withoutAServer_printsWhatTheManualShows() throws IOException {
+        cluster.set("cluster.prod.connection=host=" + directory.resolve("run") + " port=5432 user=postgres");
+
+        Ended ended = cluster.run("check");
+
+        // Warnings depend on the host, for example on its free space.
+        require(
+                "check-failing",
+                "troubleshooting.md",
+                new Ended(ended.code(), ended.said().replaceAll("(?m)^WARN .*\n( +HINT: .*\n)?", "")));
     }
 
-    private String restore(String... more) {
-        return cluster.must(Stream.concat(
-                                Stream.of(
-                                        "restore",
-                                        "--to",
-                                        directory.resolve("copy").toString()),
-                                Stream.of(more))
-                        .toArray(String[]::new))
-                .said()
-                .replace(directory.toString(), "/srv")
-                .replaceAll("/[\\w./-]+/pg_ctl", "pg_ctl");
+    @Test
+    void longLines_areBrokenOnATerminalOnly_andJsonNever() throws IOException {
+        String[] plan = {
+            "restore", "--dry-run", "--to", directory.resolve("copy").toString()
+        };
+        String piped = cluster.must(plan).said();
+        String error = cluster.run(
+                        "restore", "--to", directory.resolve("copy").toString(), "--time", "2001-01-01 00:00Z")
+                .said();
+        cluster.onTerminal();
+
+        assertThat(cluster.must(plan).said()).isNotEqualTo(piped).isEqualTo(WrappedLines.of(piped));
+        assertThat(cluster.run("restore", "--to", directory.resolve("copy").toString(), "--time", "2001-01-01 00:00Z")
+                        .said())
+                .isNotEqualTo(error)
+                .isEqualTo(WrappedLines.of(error));
+        assertThat(cluster.must("info", "--json").said()).hasLineCount(1);
+        assertThat(restore("--json").said().lines())
+                .anyMatch(line -> line.contains("{\"directory\":") && line.endsWith("}"));
     }
 
-    private static String withoutFigures(String text) {
-        return text.replaceAll("\\d{8}T\\d{6}Z-\\w+", "LABEL")
-                .replaceAll("[\\d.]+ ([KMG]?i?B|m?s|min)", "N")
-                .replaceAll("\\d+", "N")
-                .replaceAll(" \\(N[^)]* ago\\)", "")
-                .replaceAll(" +", " ");
+    private List<String> require(String name, String page, Ended ended) throws IOException {
+        return ExpectedOutput.require(
+                name,
+                page,
+                ended.said()
+                        .replace(directory + "/repository", "/backup/tidemark")
+                        .replace(directory + "/run", "/run/postgresql")
+                        .replace(directory.toString(), "/srv")
+                        .replaceAll("/[\\w./-]+/pg_ctl", "pg_ctl"));
+    }
+
+    private Ended restore(String... more) {
+        return cluster.run(Stream.concat(
+                        Stream.of("restore", "--to", directory.resolve("copy").toString()), Stream.of(more))
+                .toArray(String[]::new));
     }
 }

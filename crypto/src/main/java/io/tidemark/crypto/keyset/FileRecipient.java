@@ -57,7 +57,7 @@ public record FileRecipient(String name, CheckValue check, String ciphertext) im
                 : "the key has check value " + found + ", the recipient's has " + check;
         return new KeyMismatch(
                 "generation " + context.generation() + " of cluster " + context.cluster()
-                        + " does not open for file recipient '" + name + "'. HINT: " + hint,
+                        + " cannot be decrypted for file recipient '" + name + "'. HINT: " + hint,
                 cause);
     }
 }

@@ -47,7 +47,7 @@ public record Generation(int number, String cluster, String commitment, Instant 
     public Generation {
         recipients = List.copyOf(recipients);
         if (recipients.isEmpty()) {
-            throw new IllegalArgumentException("a generation without recipients could never be opened");
+            throw new IllegalArgumentException("a generation without recipients could never be decrypted");
         }
         new KeysetContext(cluster, number, commitment);
     }

@@ -86,7 +86,7 @@ public record ProviderRecipient(RecipientKind kind, String name, ProviderKey key
                 ? "the key is the right one by its check value: the generation is damaged or was moved"
                 : "the key has check value " + found + ", the recipient's has " + key.check();
         return new KeyMismatch(
-                "generation " + context.generation() + " of cluster " + context.cluster() + " does not open for "
+                "generation " + context.generation() + " of cluster " + context.cluster() + " cannot be decrypted for "
                         + kind.word() + " recipient '" + name + "'. HINT: " + hint,
                 cause);
     }

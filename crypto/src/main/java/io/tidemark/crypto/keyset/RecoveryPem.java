@@ -146,7 +146,7 @@ final class RecoveryPem {
                     .build(passphrase);
             return sealed.decryptPrivateKeyInfo(decryptor);
         } catch (PKCSException e) {
-            throw new MalformedKey("private key does not open with this passphrase", e);
+            throw new MalformedKey("private key cannot be decrypted with this passphrase", e);
         }
     }
 

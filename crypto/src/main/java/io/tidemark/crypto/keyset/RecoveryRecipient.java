@@ -53,7 +53,7 @@ public record RecoveryRecipient(String name, String id, String ciphertext) imple
         } catch (GeneralSecurityException e) {
             throw new KeyMismatch(
                     "generation " + context.generation() + " of cluster " + context.cluster()
-                            + " does not open for recovery key " + id + " with private key "
+                            + " cannot be decrypted for recovery key " + id + " with private key "
                             + key.publicKey().id(),
                     e);
         }

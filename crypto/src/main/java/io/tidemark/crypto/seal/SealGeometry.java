@@ -37,7 +37,7 @@ public final class SealGeometry {
      */
     public static long plainLength(long sealed) {
         if (!isPossible(sealed)) {
-            throw new IllegalArgumentException("no sealed object has a length of " + sealed + " bytes");
+            throw new IllegalArgumentException("no encrypted object has a length of " + sealed + " bytes");
         }
         return sealed - HEADER_BYTES - segmentsOfSealed(sealed) * TAG_BYTES;
     }

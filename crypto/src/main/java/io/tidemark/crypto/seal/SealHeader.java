@@ -28,13 +28,13 @@ public final class SealHeader {
     public static SealHeader parse(ByteBuffer from) {
         if (from.remaining() < HEADER_BYTES) {
             throw new AuthenticationFailed(
-                    "no sealed object: " + from.remaining() + " bytes, fewer than a header's " + HEADER_BYTES);
+                    "not an encrypted object: " + from.remaining() + " bytes, fewer than a header's " + HEADER_BYTES);
         }
         byte[] bytes = new byte[HEADER_BYTES];
         from.get(bytes);
         if (bytes[0] != HEADER_BYTES) {
             throw new AuthenticationFailed(
-                    "no sealed object: begins with byte " + (bytes[0] & 0xFF) + " instead of " + HEADER_BYTES);
+                    "not an encrypted object: begins with byte " + (bytes[0] & 0xFF) + " instead of " + HEADER_BYTES);
         }
         return new SealHeader(bytes);
     }

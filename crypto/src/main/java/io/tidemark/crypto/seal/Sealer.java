@@ -60,7 +60,7 @@ public final class Sealer {
                     + " bytes, got " + plain.remaining());
         }
         if (!plain.hasRemaining() && segment > 0) {
-            throw new IllegalArgumentException("an empty last segment behind " + segment + " others");
+            throw new IllegalArgumentException("an empty last segment after " + segment + " others");
         }
         encrypt(plain, sealed, SegmentPosition.LAST);
         ended = true;
@@ -82,7 +82,7 @@ public final class Sealer {
             encrypter.encryptSegment(plain, position == SegmentPosition.LAST, sealed);
         } catch (GeneralSecurityException e) {
             ended = true;
-            throw new IllegalStateException("sealing segment " + segment + " failed in the cipher", e);
+            throw new IllegalStateException("encrypting segment " + segment + " failed in the cipher", e);
         }
         segment++;
     }

@@ -25,7 +25,8 @@ public final class SealingKey {
      */
     public static SealingKey of(long id, SecretBytes material) {
         if (material.length() != KEY_BYTES) {
-            throw new IllegalArgumentException("a sealing key has " + KEY_BYTES + " bytes, not " + material.length());
+            throw new IllegalArgumentException(
+                    "an encryption key has " + KEY_BYTES + " bytes, not " + material.length());
         }
         return new SealingKey(id, material);
     }

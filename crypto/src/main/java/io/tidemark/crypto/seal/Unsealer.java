@@ -53,7 +53,7 @@ public final class Unsealer {
             wipe(plain, start, length);
             throw new AuthenticationFailed(
                     "segment " + segment + " (" + position + ") of '" + context.name() + "' in cluster "
-                            + context.cluster() + " does not open",
+                            + context.cluster() + " cannot be decrypted",
                     e);
         }
     }

@@ -197,7 +197,7 @@ class RecoverTest {
         Python.Outcome outcome = python.recover(root.directory(), NAME, "--key", root.keyFile());
 
         assertThat(outcome.code()).isEqualTo(4);
-        assertThat(outcome.err()).contains("sealed segment 2").contains("NOT GOOD");
+        assertThat(outcome.err()).contains("encrypted segment 2").contains("NOT GOOD");
         assertThat(outcome.bytes().length).isLessThan(2 * 65_536);
         assertThat(outcome.bytes()).isEqualTo(Arrays.copyOf(file, outcome.bytes().length));
     }
@@ -289,7 +289,7 @@ class RecoverTest {
 
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.bytes()).isEqualTo(file);
-        assertThat(outcome.err()).contains("keys/00000002.json opens, but its root is");
+        assertThat(outcome.err()).contains("keys/00000002.json decrypts, but its root is");
     }
 
     @Test
@@ -325,7 +325,7 @@ class RecoverTest {
         assertThat(outcome.code()).as(outcome.err()).isZero();
         assertThat(outcome.bytes()).isEqualTo(file);
         assertThat(outcome.err())
-                .contains("keys/00000002.json opens, but not to the keyset that it commits to")
+                .contains("keys/00000002.json decrypts, but not to the keyset that it commits to")
                 .contains("keys/00000003.json is not strict JSON")
                 .contains("keys/00000004.json is not strict JSON")
                 .contains("keys/00000005.json is not strict JSON")

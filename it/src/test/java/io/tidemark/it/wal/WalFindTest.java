@@ -125,6 +125,7 @@ final class WalFindTest {
                 .contains("segment " + lost + ", lost", "until you take a new backup")
                 .doesNotContain("none in the archive");
         assertThat(cluster.run("info", "--verbose").output())
-                .contains("    recovery  to any moment from ", "    commits   the last one at ", "  segment ends");
+                .contains(
+                        "    recovery  to any point in time from ", "    commits   the last one at ", "  segment ends");
     }
 }

@@ -57,7 +57,7 @@ final class Refusal {
                 new KeyNotFound(
                         attempt,
                         "the key was destroyed (" + refused.reason() + ")" + words(refused),
-                        "what only this key opens is lost, unless the server's operator has a backup with the key in it",
+                        "data that only this key decrypts is lost, unless the server's operator has a backup with the key in it",
                         code);
             case NOT_PERMITTED ->
                 new NotPermitted(

@@ -211,7 +211,7 @@ public final class TtlvReader {
         private void skipPadding(Tag tag, int length) {
             for (int left = padding(length); left > 0; left--) {
                 if (padding == Padding.ZEROS && in.getByte(at) != 0) {
-                    throw MalformedMessage.of("%s is padded with other than zeros at offset %d", tag, offset());
+                    throw MalformedMessage.of("%s has padding that is not zero at offset %d", tag, offset());
                 }
                 at++;
             }

@@ -163,8 +163,10 @@ final class CredentialsTest {
 
         unusable(
                 () -> Credentials.read(pki.file(name), keys, TlsFiles.Password.NONE),
-                store ? "does not open with the password" : "is encrypted and there is no password");
-        unusable(() -> Credentials.read(pki.file(name), keys, "wrong"::toCharArray), "does not open with the password");
+                store ? "cannot be decrypted with the password" : "is encrypted and there is no password");
+        unusable(
+                () -> Credentials.read(pki.file(name), keys, "wrong"::toCharArray),
+                "cannot be decrypted with the password");
     }
 
     @Test

@@ -55,7 +55,7 @@ final class RecordedMessagesTest {
         } else if (NOT_CANONICAL.contains(recording.name()) && !recording.peer().equals("gokmip")) {
             ByteBuf frame = Unpooled.wrappedBuffer(request);
             assertThat(new TtlvReader(TtlvLimits.STANDARD).read(frame)).isNotNull();
-            assertThatThrownBy(() -> again(request)).hasMessageContaining("padded with other than zeros");
+            assertThatThrownBy(() -> again(request)).hasMessageContaining("padding that is not zero");
         } else {
             assertThat(again(request)).as("request of " + recording).isEqualTo(recording.requestHex());
         }

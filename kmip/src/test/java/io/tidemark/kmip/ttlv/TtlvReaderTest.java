@@ -120,7 +120,7 @@ final class TtlvReaderTest {
         assertThat(Items.read(padded)).isEqualTo(new TtlvItem.IntegerItem(TAG, 8));
         assertThatThrownBy(
                         () -> new TtlvReader(TtlvLimits.STANDARD, TtlvReader.Padding.ZEROS).read(Items.bytes(padded)))
-                .hasMessageContaining("padded with other than zeros at offset 14");
+                .hasMessageContaining("padding that is not zero at offset 14");
     }
 
     @Test

@@ -15,7 +15,7 @@ final class ArchiveEvent {
     static final EventKind FOREIGN_NAME = new EventKind(
             "TM-ARC-005",
             Severity.ERROR,
-            "the name is held by an object that is damaged or forged, the file was stored beside it");
+            "the name is taken by a corrupt or forged object, so the file was stored under a second name");
     static final EventKind RIVAL_KEPT = new EventKind(
             "TM-ARC-006",
             Severity.ERROR,
@@ -26,22 +26,22 @@ final class ArchiveEvent {
     static final EventKind STORED_AS_FOUND = new EventKind(
             "TM-ARC-009",
             Severity.ERROR,
-            "the keys of a segment's WAL are not to be had: it is stored still encrypted, run 'tidemark wal convert'"
-                    + " when they are");
+            "the keys of a segment's WAL are not available: it is stored still encrypted, run 'tidemark wal convert' when they are");
     static final EventKind CAPTURE_DAMAGED = new EventKind(
             "TM-ARC-010",
             Severity.ERROR,
             "pg_tde's key files cannot be kept in the repository, the segment is stored without them");
     static final EventKind FETCHED = new EventKind("TM-ARC-011", Severity.INFO, "fetched");
-    static final EventKind FOREIGN_READ = new EventKind(
-            "TM-ARC-012", Severity.ERROR, "an object is damaged or forged, the one stored beside it is used");
+    static final EventKind FOREIGN_READ =
+            new EventKind("TM-ARC-012", Severity.ERROR, "an object is corrupt or forged, so its second copy is used");
     static final EventKind IN_DOUBT =
             new EventKind("TM-ARC-013", Severity.WARN, "a repository could not say whether it has the file");
-    static final EventKind RETRYING = new EventKind("TM-ARC-014", Severity.WARN, "in doubt, asking again");
+    static final EventKind RETRYING = new EventKind(
+            "TM-ARC-014", Severity.WARN, "it is not known whether the archive has the file: trying again");
     static final EventKind STANDBY_TOLD_ABSENT = new EventKind(
             "TM-ARC-015",
             Severity.ERROR,
-            "in doubt, but a standby only asks again later: answering as if it were absent");
+            "it is not known whether the archive has the file: it is reported as absent, because a standby asks again later");
     static final EventKind DELIVERED_PLAIN = new EventKind(
             "TM-ARC-016",
             Severity.WARN,
@@ -55,31 +55,31 @@ final class ArchiveEvent {
     static final EventKind DAMAGED_LABEL = new EventKind(
             "TM-ARC-021",
             Severity.WARN,
-            "the history file of a backup is empty or cut: it is archived as it is, for no recovery reads it");
+            "the history file of a backup is empty or truncated: it is archived as it is, because recovery does not read it");
     static final EventKind RIVAL_PASSED = new EventKind(
             "TM-ARC-022",
             Severity.ERROR,
-            "other content is stored under this name: the offered file is kept as conflicting WAL, and archiving goes on");
+            "other content is stored under this name: the offered file is kept as conflicting WAL, and archiving continues");
     static final EventKind LAST_OF_TIMELINE = new EventKind(
             "TM-ARC-023",
             Severity.INFO,
-            "the timeline was left inside of this segment: it is stored as .partial, up to where it was written");
+            "the timeline ended in the middle of this segment: it is stored as .partial, up to where it was written");
     static final EventKind HISTORY_KNOWN = new EventKind(
             "TM-ARC-024",
             Severity.ERROR,
-            "the history file is empty or cut, but the repository has this timeline's history: archiving goes on");
+            "the history file is empty or truncated, but the repository has this timeline's history: archiving continues");
     /** Reported for the metrics only: the user reads the failure that the command ends with. */
     static final EventKind NOT_STORED =
-            new EventKind("TM-ARC-041", Severity.DEBUG, "a required repository did not take the file");
+            new EventKind("TM-ARC-041", Severity.DEBUG, "a required repository did not store the file");
 
-    static final EventKind GIVEN_UP =
-            new EventKind("TM-ARC-042", Severity.DEBUG, "a required repository was given up before it had the file");
+    static final EventKind GIVEN_UP = new EventKind(
+            "TM-ARC-042", Severity.DEBUG, "the wait for a required repository ended before it had stored the file");
     static final EventKind NOT_ARCHIVED = new EventKind("TM-ARC-043", Severity.DEBUG, "the file was not archived");
     static final EventKind OPTIONAL_SKIPPED = new EventKind(
             "TM-ARC-031",
             Severity.WARN,
-            "optional repository was too slow or away, and is skipped for a while: run 'tidemark copy --to' with its"
-                    + " name when it is back");
+            "optional repository was too slow or unreachable, and is skipped for a while: run 'tidemark copy --to' with"
+                    + " its name when it is back");
     static final EventKind OPTIONAL_BACK = new EventKind(
             "TM-ARC-032",
             Severity.WARN,
@@ -94,8 +94,8 @@ final class ArchiveEvent {
     static final EventKind PROMOTED_WITHOUT_ARCHIVE = new EventKind(
             "TM-ARC-052",
             Severity.ERROR,
-            "the store does not answer, and this standby was streaming a moment ago: the promotion goes on without the archive."
-                    + " WAL that only the archive has is not replayed. Run 'tidemark check' when the store is back");
+            "the store does not answer, and this standby was streaming a moment ago: the promotion continues without the"
+                    + " archive. WAL that only the archive has is not replayed. Run 'tidemark check' when the store is back");
 
     static final EventKind PROMOTION_WAITS = new EventKind(
             "TM-ARC-053",

@@ -102,7 +102,7 @@ public final class AsFoundConversion implements AutoCloseable {
         return asFound.sha256(found).map(sha256 -> {
             if (!sha256.equals(normal.sha256())) {
                 throw new IntegrityFailed(
-                        found.objectName() + " opens to sha256 " + sha256 + ", but " + found.segment()
+                        found.objectName() + " decrypts to sha256 " + sha256 + ", but " + found.segment()
                                 + " is stored with " + normal.sha256() + " from node "
                                 + normal.text("node").orElse("unknown"),
                         "two servers archived one timeline: find out which one is right");

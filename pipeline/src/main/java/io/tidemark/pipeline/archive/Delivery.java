@@ -122,8 +122,7 @@ final class Delivery {
         Throwable why = error instanceof UncheckedIOException && error.getCause() != null ? error.getCause() : error;
         return new PostgresFailed(
                 "cannot write " + request.destination() + ": " + why.getMessage(),
-                "make room there, or let this user write: recovery then goes on from where it is when the server is"
-                        + " started",
+                "make room there, or let this user write: recovery then continues when the server is started",
                 why);
     }
 

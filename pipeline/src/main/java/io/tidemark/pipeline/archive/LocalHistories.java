@@ -84,7 +84,7 @@ final class LocalHistories {
         try {
             long size = Files.size(path);
             if (size > TimelineHistory.MAX_BYTES) {
-                throw new IntegrityFailed(path + " has " + size + " bytes, allowed are " + TimelineHistory.MAX_BYTES);
+                throw new IntegrityFailed(path + " has " + size + " bytes, the limit is " + TimelineHistory.MAX_BYTES);
             }
             return Files.readString(path, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {

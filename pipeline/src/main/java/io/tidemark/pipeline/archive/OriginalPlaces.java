@@ -39,7 +39,7 @@ final class OriginalPlaces implements CreatedTablespaces {
         private final transient LinkTarget location;
 
         Unseen(long tablespace, LinkTarget location) {
-            super("tablespace " + tablespace + " comes to lie at " + location);
+            super("tablespace " + tablespace + " will be at " + location);
             this.tablespace = tablespace;
             this.location = location;
         }
@@ -112,8 +112,8 @@ final class OriginalPlaces implements CreatedTablespaces {
                 if (version.toString().endsWith(ending) && !isEmpty(version)) {
                     throw new RefusedForSafety(
                             "recovery creates tablespace " + tablespace + " at '" + location
-                                    + "', where files of another cluster lie",
-                            "move '" + version + "' away and start the server again: recovery goes on");
+                                    + "', where files of another cluster are",
+                            "move '" + version + "' away and start the server again: recovery continues");
                 }
             }
         }

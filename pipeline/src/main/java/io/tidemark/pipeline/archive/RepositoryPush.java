@@ -187,10 +187,10 @@ final class RepositoryPush {
                         + theirs.text("written").orElse("at an unknown time") + " by node "
                         + theirs.text("node").orElse("unknown")
                         + (isKept(kept) ? "; this one is kept as " + kept.name() : ""),
-                "two servers archive one timeline, or this one was set back in time; nothing is overwritten. Find out"
-                        + " which one is right. If it is this one, promote it to a new timeline, and archiving goes on:"
-                        + " stop it, create standby.signal in its data directory, start it with restore_command and"
-                        + " primary_conninfo empty, and SELECT pg_promote()");
+                "two servers archive one timeline, or this one was set back in time; nothing is overwritten. Find out which"
+                        + " one is right. If it is this one, promote it to a new timeline, and archiving continues: stop it, create"
+                        + " standby.signal in its data directory, start it with restore_command and primary_conninfo empty, and"
+                        + " SELECT pg_promote()");
     }
 
     private Mono<Void> storeUnderSecondName(PutReceipt.Foreign foreign) {
@@ -207,7 +207,7 @@ final class RepositoryPush {
         return Mono.error(new IntegrityFailed(
                 foreign.name() + " and " + receipt.name() + " in " + repository + " are both held by other objects: "
                         + foreign.why(),
-                "somebody writes into the repository, or its disk is failing"));
+                "another program writes to the repository, or its disk is failing"));
     }
 
     private Event event(EventKind kind, ObjectName name) {

@@ -274,7 +274,7 @@ final class RepositorySearch {
             long contents = copies.stream().map(GoodCopy::sha256).distinct().count();
             if (contents > 1) {
                 return Mono.error(new IntegrityFailed(normal + " in " + repository + " is damaged or forged, and "
-                        + contents + " different files lie beside it"));
+                        + contents + " different files are stored beside it"));
             }
             if (contents == 0) {
                 return repository.objects().met(normal).then(Mono.error(damage));
@@ -310,7 +310,7 @@ final class RepositorySearch {
                     }
                     return copies.stream().map(GoodCopy::sha256).distinct().count() > 1
                             ? Mono.error(new IntegrityFailed(
-                                    copies.size() + " different files " + partial + " lie in " + repository))
+                                    copies.size() + " different files " + partial + " are in " + repository))
                             : fetch(copies.get(0).name());
                 });
     }

@@ -93,7 +93,7 @@ final class SegmentBody {
                 digest -> {
                     SegmentReport found = report.get();
                     if (found == null) {
-                        throw new IllegalStateException("facts of a segment that was not read");
+                        throw new IllegalStateException("metadata of a segment that was not read");
                     }
                     if (!told.getAndSet(true)) {
                         tell(segment, found);
@@ -192,7 +192,8 @@ final class SegmentBody {
     SealedBody asFound(Segment segment, WalSegmentSize size, Supplier<Flux<ByteBuf>> found) {
         CaptureName capture = segment.capture();
         if (capture == null) {
-            throw new IllegalArgumentException("a segment as it was found without a capture of its keys");
+            throw new IllegalArgumentException(
+                    "a segment that is still encrypted by pg_tde without a capture of its keys");
         }
         return SealedBody.ofFile(
                 found,

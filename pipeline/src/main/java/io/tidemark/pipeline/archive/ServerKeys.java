@@ -68,7 +68,7 @@ public final class ServerKeys {
                 && directory != null
                 && WRAPPED.matcher(directory.toString()).matches()) {
             throw new UsageError(
-                    file + " comes from a wrapper of pg_tde, which leaves WAL there in plain",
+                    file + " comes from a wrapper of pg_tde, which leaves WAL there unencrypted",
                     "take the wrapper out of archive_command and restore_command: Tidemark decrypts and encrypts WAL by"
                             + " itself");
         }
@@ -164,7 +164,7 @@ public final class ServerKeys {
         WalRangeTable locked = WalRangeTable.locked(found.walKeys().orElseThrow());
         KeysFailed why = new KeysFailed(
                 Reason.UNREACHABLE,
-                "the principal key of pg_tde's WAL did not come within " + patience.toSeconds() + " s",
+                "the principal key of pg_tde's WAL did not arrive within " + patience.toSeconds() + " s",
                 null,
                 null);
         return new OpenedFiles(new InternalKeys(locked, Map.of()), Map.of(), Map.of(TdeFiles.WAL_KEYS, why));

@@ -197,8 +197,7 @@ final class WalPreparation {
                 return null;
             }
             return new IntegrityFailed(
-                    file.path() + " was not written whole: it names no timeline, or ends in the middle of a line",
-                    COPY);
+                    file.path() + " is incomplete: it names no timeline, or ends in the middle of a line", COPY);
         } catch (IntegrityFailed damaged) {
             return new IntegrityFailed(String.valueOf(damaged.getMessage()), COPY, damaged);
         }

@@ -39,7 +39,7 @@ public final class BackupEvent {
     public static final EventKind GOES_ON = new EventKind(
             "TM-BAC-011",
             Severity.INFO,
-            "this backup continues an interrupted one: what that has stored is not stored again");
+            "this backup continues an interrupted one: data that is already stored is reused");
     public static final EventKind PARENT_LOST = new EventKind(
             "TM-BAC-012",
             Severity.WARN,

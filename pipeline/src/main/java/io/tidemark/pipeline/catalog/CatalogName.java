@@ -195,7 +195,7 @@ public sealed interface CatalogName {
         public Rival {
             Forms.requireDigest(digest);
             if (!Forms.isOffered(file) || !file.startsWith(timeline.toString())) {
-                throw new IllegalArgumentException("no file of timeline " + timeline + ": '" + file + "'");
+                throw new IllegalArgumentException("not a file of timeline " + timeline + ": '" + file + "'");
             }
         }
 
@@ -361,7 +361,7 @@ public sealed interface CatalogName {
 
         public Index {
             if (!PARTS.matcher(path).matches()) {
-                throw new IllegalArgumentException("no name of an index object: '" + path + "'");
+                throw new IllegalArgumentException("not the name of an index object: '" + path + "'");
             }
         }
 

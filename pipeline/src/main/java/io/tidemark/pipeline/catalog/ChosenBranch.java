@@ -106,7 +106,7 @@ public record ChosenBranch(
             JsonFields fields = JsonFields.parse(where, utf8);
             long format = fields.whole("format", 0, Integer.MAX_VALUE);
             if (format != FORMAT) {
-                throw new NotInThisVersion(where + " is of format " + format + ", this version knows " + FORMAT);
+                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
             }
             SortedMap<String, String> contents = new TreeMap<>();
             for (JsonElement entry : fields.array("files")) {

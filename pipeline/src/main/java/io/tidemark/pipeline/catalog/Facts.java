@@ -59,7 +59,7 @@ public final class Facts {
             JsonFields fields = JsonFields.parse("facts", ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)));
             long format = fields.whole("format", 0, Integer.MAX_VALUE);
             if (format != FORMAT) {
-                throw new NotInThisVersion(where + " is of format " + format + ", this version knows " + FORMAT);
+                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
             }
             ContentDigest digest = new ContentDigest(fields.text("sha256"), fields.whole("size", 0, Long.MAX_VALUE));
             return new Facts(fields.json(), fields.text("kind"), digest);

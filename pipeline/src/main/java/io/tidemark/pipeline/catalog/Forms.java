@@ -65,7 +65,7 @@ final class Forms {
 
     static void requireDigest(String digest) {
         if (!DIGEST.matcher(digest).matches()) {
-            throw new IllegalArgumentException("no digest of sixteen lower-case hex digits: '" + digest + "'");
+            throw new IllegalArgumentException("not a digest of sixteen lower-case hex digits: '" + digest + "'");
         }
     }
 

@@ -11,7 +11,7 @@ public record HoldChange(SystemIdentifier system, BackupLabel label, long micros
 
     public HoldChange {
         if (microseconds < 0) {
-            throw new IllegalArgumentException("no time of a hold: " + microseconds);
+            throw new IllegalArgumentException("not the time of a hold: " + microseconds);
         }
     }
 

@@ -57,7 +57,7 @@ public final class ObjectNames {
      */
     public static ObjectName again(ObjectName original, String digest) {
         CatalogName parsed = parse(original)
-                .orElseThrow(() -> new IllegalArgumentException("no name of an object: '" + original + "'"));
+                .orElseThrow(() -> new IllegalArgumentException("not the name of an object: '" + original + "'"));
         return new CatalogName.Again(parsed, digest).objectName();
     }
 

@@ -27,7 +27,7 @@ public sealed interface ProofName extends CatalogName.Decision {
         static OfDamage parse(SystemIdentifier system, String file) {
             int dot = file.lastIndexOf('.');
             if (dot < 1) {
-                throw new IllegalArgumentException("no record of damage: '" + file + "'");
+                throw new IllegalArgumentException("not a record of damage: '" + file + "'");
             }
             try {
                 return new OfDamage(
@@ -35,7 +35,7 @@ public sealed interface ProofName extends CatalogName.Decision {
                         ObjectName.of(system + "/" + file.substring(0, dot).replace('_', '/')),
                         Integer.parseInt(file.substring(dot + 1)));
             } catch (InvalidName e) {
-                throw new IllegalArgumentException("no record of damage: '" + file + "'", e);
+                throw new IllegalArgumentException("not a record of damage: '" + file + "'", e);
             }
         }
 

@@ -13,7 +13,7 @@ public record RehearsalName(String stamp) implements CatalogName.Decision {
 
     public RehearsalName {
         if (!Stamp.isStamp(stamp)) {
-            throw new IllegalArgumentException("no name of a rehearsal: '" + stamp + "'");
+            throw new IllegalArgumentException("not the name of a rehearsal: '" + stamp + "'");
         }
     }
 

@@ -147,7 +147,7 @@ public final class SealedReading {
     private static Facts ofSize(ObjectName name, String json, long size) {
         Facts facts = Facts.parse(name.value(), json);
         if (facts.size() != size) {
-            throw new IntegrityFailed(name + " holds " + size + " bytes, but its facts say " + facts.size());
+            throw new IntegrityFailed(name + " holds " + size + " bytes, but its metadata says " + facts.size());
         }
         return facts;
     }
@@ -158,7 +158,7 @@ public final class SealedReading {
                 facts.isDigestOfFrames() ? new ContentDigest(expand.framesSha256(), expanded.sizeBytes()) : expanded;
         if (!facts.digest().equals(found)) {
             throw new IntegrityFailed(name + " holds " + found.sizeBytes() + " bytes with sha256 " + found.sha256()
-                    + ", but its facts say " + facts.size() + " bytes with " + facts.sha256());
+                    + ", but its metadata says " + facts.size() + " bytes with " + facts.sha256());
         }
         return facts;
     }
@@ -223,13 +223,13 @@ public final class SealedReading {
     private Mono<String> factsJson(ObjectName name, long sealedLength) {
         if (!SealGeometry.isPossible(sealedLength)) {
             return Mono.error(new ForeignObject(
-                    name + " is corrupt: no sealed object can have " + sealedLength + " bytes", null));
+                    name + " is corrupt: no encrypted object can have " + sealedLength + " bytes", null));
         }
         long content = SealGeometry.plainLength(sealedLength);
         int tail = (int) Math.min(content, TAIL_BYTES);
         int footerAt = tail - FactsFrame.FOOTER_BYTES;
         if (footerAt < 0) {
-            return Mono.error(new IntegrityFailed(name + " is too short for facts and footer"));
+            return Mono.error(new IntegrityFailed(name + " is too short for its metadata and footer"));
         }
         return bytes(name, ByteRange.of(content - tail, tail), sealedLength)
                 .flatMap(end -> {
@@ -240,7 +240,7 @@ public final class SealedReading {
                     }
                     long from = content - FactsFrame.FOOTER_BYTES - frame;
                     return from < 0
-                            ? Mono.error(new IntegrityFailed(name + " is shorter than its facts"))
+                            ? Mono.error(new IntegrityFailed(name + " is shorter than its metadata"))
                             : bytes(name, ByteRange.of(from, frame), sealedLength);
                 })
                 .map(frame -> text(name, FactsFrame.json(frame, name.value())));
@@ -250,7 +250,7 @@ public final class SealedReading {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
         } catch (CharacterCodingException e) {
-            throw new IntegrityFailed(name + " has facts that are no UTF-8", e);
+            throw new IntegrityFailed(name + " has metadata that is not UTF-8", e);
         }
     }
 
@@ -344,7 +344,7 @@ public final class SealedReading {
                 ? foreign
                 : new ForeignObject(
                         foreign.getMessage()
-                                + "; or it is sealed under a newer generation of the keyset, which does not open here (tidemark keys status)",
+                                + "; or it is encrypted with a newer generation of the keyset, which cannot be decrypted here (tidemark keys status)",
                         foreign);
     }
 }

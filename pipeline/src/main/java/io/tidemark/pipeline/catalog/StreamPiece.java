@@ -11,7 +11,7 @@ public record StreamPiece(SystemIdentifier system, TimelineId timeline, Lsn star
         implements CatalogName.Decision {
     public StreamPiece {
         if (!start.isBefore(end)) {
-            throw new IllegalArgumentException("no piece of a stream: " + start + " to " + end);
+            throw new IllegalArgumentException("not a piece of a stream: " + start + " to " + end);
         }
     }
 

@@ -16,7 +16,9 @@ import picocli.CommandLine.Parameters;
 /** {@code man-pages}: writes the manual pages. Hidden, because only the build and the packages use it. */
 @Command(name = "man-pages", hidden = true, description = "Writes the manual pages of all commands into a directory.")
 final class ManPagesCommand implements Verb {
-    @Parameters(paramLabel = "DIR", description = "The directory, such as share/man/man1; made if it is missing.")
+    @Parameters(
+            paramLabel = "DIR",
+            description = "The directory, such as share/man/man1; it is created if it is missing.")
     Path directory = Path.of("");
 
     @Override

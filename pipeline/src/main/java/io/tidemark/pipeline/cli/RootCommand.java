@@ -51,14 +51,14 @@ final class RootCommand {
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
-            description = "This text.")
+            description = "Show this help.")
     boolean help;
 
     @Option(
             names = {"-V", "--version"},
             versionHelp = true,
             scope = ScopeType.INHERIT,
-            description = "The version.")
+            description = "Show the version.")
     boolean version;
 
     GlobalOptions options() {

@@ -5,15 +5,13 @@ import io.tidemark.pipeline.event.Severity;
 
 /** Events about the daemon itself. */
 final class DaemonEvent {
-    static final EventKind READY = new EventKind("TM-DMN-001", Severity.INFO, "the daemon answers");
+    static final EventKind READY = new EventKind("TM-DMN-001", Severity.INFO, "the daemon is ready");
     static final EventKind ENDING =
             new EventKind("TM-DMN-002", Severity.INFO, "the daemon ends; commands do their work themselves");
     static final EventKind CONFIGURATION_READ =
             new EventKind("TM-DMN-003", Severity.INFO, "the configuration was read again");
     static final EventKind CONFIGURATION_REFUSED = new EventKind(
-            "TM-DMN-004",
-            Severity.ERROR,
-            "the configuration cannot be used: the daemon goes on with the one that it has");
+            "TM-DMN-004", Severity.ERROR, "the configuration cannot be used: the daemon keeps the previous one");
     static final EventKind SERVICE_MANAGER_NOT_TOLD =
             new EventKind("TM-DMN-005", Severity.WARN, "the daemon could not report its state to systemd");
     static final EventKind NO_SIGNALS =

@@ -77,7 +77,7 @@ final class AccessKey {
             if (one <= ' ' || one >= 0x7f) {
                 throw new KeysFailed(
                         where + " has a character at position " + (i + 1) + " that no access key has",
-                        "copy the value anew, and nothing else");
+                        "copy the value again, without anything around it");
             }
         }
         return value;

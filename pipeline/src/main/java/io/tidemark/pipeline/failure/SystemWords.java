@@ -150,7 +150,7 @@ public final class SystemWords {
         if (failure instanceof NotDirectoryException) {
             return "not a directory";
         }
-        return failure instanceof FileSystemLoopException ? "its links lead in a circle" : "the system gives no reason";
+        return failure instanceof FileSystemLoopException ? "its links form a loop" : "the system gives no reason";
     }
 
     /** Takes a message of java.io apart, which looks like {@code /x (No such file or directory)}. */

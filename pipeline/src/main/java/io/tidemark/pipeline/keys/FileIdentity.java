@@ -114,8 +114,8 @@ public final class FileIdentity implements Identity {
             }
         }
         throw new AuthenticationFailed(
-                "generation " + generation.number() + " does not open with the key that it was made for: "
-                        + "it is damaged, was moved here or is a forgery",
+                "generation " + generation.number()
+                        + " cannot be decrypted with the key that it was made for: it is corrupt, forged, or from another repository",
                 refused);
     }
 }

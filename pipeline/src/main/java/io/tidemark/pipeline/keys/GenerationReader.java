@@ -102,7 +102,8 @@ final class GenerationReader {
             throw refuse(
                     number,
                     Kind.OTHER_CLUSTER,
-                    "it is of cluster " + generation.cluster() + ", this repository is of " + marker.cluster());
+                    "it belongs to cluster " + generation.cluster() + ", this repository belongs to "
+                            + marker.cluster());
         }
         if (generation.number() != number) {
             throw refuse(number, Kind.DAMAGED, "it says that it is generation " + generation.number());
@@ -134,9 +135,8 @@ final class GenerationReader {
                 throw refuse(
                         generation.number(),
                         Kind.ROOT_NOT_KNOWN,
-                        "it opens with the " + identity.description()
-                                + ", for which anybody could have made it, and no "
-                                + "root is configured to hold it against");
+                        "it can be decrypted with the " + identity.description()
+                                + ", for which anybody could have made it, and no root is configured to verify it");
             }
             return new Valid(generation, keyset, derivations, identity);
         } catch (RuntimeException refused) {

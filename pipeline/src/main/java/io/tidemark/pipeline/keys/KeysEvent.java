@@ -18,9 +18,7 @@ final class KeysEvent {
     static final EventKind ROLLED_BACK = new EventKind(
             "TM-KEY-005", Severity.WARN, "the repository offers an older keyset generation than was used before");
     static final EventKind SAVING_NOT_WRITTEN = new EventKind(
-            "TM-KEY-006",
-            Severity.DEBUG,
-            "facts about the repository cannot be remembered: it is listed again each time");
+            "TM-KEY-006", Severity.DEBUG, "the repository's metadata cannot be cached: it is listed again each time");
     static final EventKind OUTAGE_NOT_WRITTEN = new EventKind(
             "TM-KEY-011", Severity.WARN, "the outage of a repository cannot be remembered: each segment waits for it");
 

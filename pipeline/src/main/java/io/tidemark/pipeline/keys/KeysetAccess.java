@@ -67,7 +67,7 @@ public final class KeysetAccess {
     public Mono<OpenedKeyset> open(ObjectStore store, RepositoryMarker marker) {
         if (identities.isEmpty()) {
             return Mono.error(() -> new UsageError(
-                    "no key is configured that could open the keyset of " + store.location(),
+                    "no key is configured that could decrypt the keyset of " + store.location(),
                     "name a key file with keys.provider.<name>.file, or the recovery key with keys.recovery-key"));
         }
         GenerationReader reader = new GenerationReader(store, marker, identities, root);

@@ -64,8 +64,9 @@ public final class OpenedKeyset implements AutoCloseable {
     public SealingKey sealing() {
         if (remembered > generation.number()) {
             throw new IntegrityFailed(
-                    "this node has used keyset generation " + remembered + ", the repository's highest that opens is "
-                            + generation.number() + ": nothing is written under an older one",
+                    "this node has used keyset generation " + remembered
+                            + ", the repository's highest that can be decrypted is " + generation.number()
+                            + ": nothing is written under an older one",
                     "a generation was deleted, or the repository was replaced by an old copy; `tidemark init` copies "
                             + "a missing generation from another repository");
         }

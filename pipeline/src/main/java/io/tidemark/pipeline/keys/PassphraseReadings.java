@@ -56,7 +56,7 @@ final class PassphraseReadings implements AutoCloseable {
                 first = first == null ? refused : first;
             }
         }
-        throw first == null ? new IllegalStateException("no reading of a passphrase") : first;
+        throw first == null ? new IllegalStateException("the passphrase cannot be read") : first;
     }
 
     private void addWhole(byte[] content) {

@@ -68,8 +68,8 @@ public final class RecoveryIdentity implements Identity {
             return ours.unwrap(key, generation.context());
         } catch (KeyMismatch mismatch) {
             throw new AuthenticationFailed(
-                    "generation " + generation.number() + " does not open with recovery key " + id
-                            + ", for which it was made: it is damaged, was moved here or is a forgery",
+                    "generation " + generation.number() + " cannot be decrypted with recovery key " + id
+                            + ", for which it was made: it is corrupt, forged, or from another repository",
                     mismatch);
         }
     }

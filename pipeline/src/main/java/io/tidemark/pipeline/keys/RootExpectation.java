@@ -14,7 +14,7 @@ public sealed interface RootExpectation {
 
         public Exactly {
             if (!FORM.matcher(hex).matches()) {
-                throw new IllegalArgumentException("no root of 32 lower-case hex digits: '" + hex + "'");
+                throw new IllegalArgumentException("not a root of 32 lower-case hex digits: '" + hex + "'");
             }
         }
     }

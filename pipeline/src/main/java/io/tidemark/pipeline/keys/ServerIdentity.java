@@ -102,7 +102,7 @@ public final class ServerIdentity implements Identity {
         if (inVain.get() >= MOST_IN_VAIN) {
             return Mono.error(() -> new KeyMismatch("generation " + generation.number() + " names key \""
                     + recipient.key().name() + "\", and " + MOST_IN_VAIN
-                    + " others were asked for in vain: somebody has put generations there"));
+                    + " others were tried without success: somebody has put generations there"));
         }
         return (recipient.how() == Wrapping.AES_GCM
                         ? fetched(recipient, generation)
@@ -126,8 +126,8 @@ public final class ServerIdentity implements Identity {
             throw named == null
                     ? mismatch
                     : new AuthenticationFailed(
-                            "generation " + generation.number() + " does not open with the key that it was made for: "
-                                    + "it is damaged, was moved here or is a forgery",
+                            "generation " + generation.number()
+                                    + " cannot be decrypted with the key that it was made for: it is corrupt, forged, or from another repository",
                             mismatch);
         }
     }

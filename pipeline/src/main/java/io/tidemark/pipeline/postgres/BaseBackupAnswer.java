@@ -94,7 +94,7 @@ final class BaseBackupAnswer {
     void requireEnd() {
         if (state != State.ENDED) {
             throw new PostgresFailed(
-                    "the base backup from " + where + " ended too early: " + state + " was where it stood");
+                    "the base backup from " + where + " ended too early: " + state + " was the last position");
         }
     }
 
@@ -171,7 +171,7 @@ final class BaseBackupAnswer {
         try {
             return switch (type) {
                 case 'n' -> {
-                    require(content != Content.MANIFEST, "an archive behind the manifest");
+                    require(content != Content.MANIFEST, "an archive after the manifest");
                     content = Content.ARCHIVE;
                     yield new BaseBackupMessage.ArchiveBegun(text(data), text(data));
                 }

@@ -52,7 +52,7 @@ public record BaseBackupCommand(
             throw new IllegalArgumentException("no rate from 32 to 1048576 KiB/s: " + maxRateKiB);
         }
         if (label.isEmpty() || label.length() > 1024 || label.chars().anyMatch(c -> c < ' ')) {
-            throw new IllegalArgumentException("no backup label: " + label);
+            throw new IllegalArgumentException("not a backup label: " + label);
         }
     }
 }

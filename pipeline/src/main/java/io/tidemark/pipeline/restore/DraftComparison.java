@@ -105,7 +105,7 @@ final class DraftComparison {
             throw refusal(
                     optional,
                     "it is optional and may lag behind"
-                            + (last == null ? "" : "; its last transaction is of " + TargetTime.setting(last)),
+                            + (last == null ? "" : "; its last transaction is from " + TargetTime.setting(last)),
                     why);
         }
     }

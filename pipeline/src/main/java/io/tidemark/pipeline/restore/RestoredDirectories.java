@@ -183,7 +183,7 @@ final class RestoredDirectories {
         Path root = plan.places().root();
         Path control = ManifestSurvey.CONTROL.under(root);
         if (Files.exists(control, LinkOption.NOFOLLOW_LINKS)) {
-            throw new RefusedForSafety("'" + control + "' is there before the restore has put it there");
+            throw new RefusedForSafety("'" + control + "' exists although the restore has not created it yet");
         }
         for (LinkedDirectory place : plan.places().outside()) {
             remove(place.directory());

@@ -196,7 +196,7 @@ public final class Expand {
                 return null;
             }
             if (magic != ZstdFrameHeader.MAGIC) {
-                throw new IntegrityFailed(where + " has no Zstandard frame and no facts after " + expandedBytes
+                throw new IntegrityFailed(where + " has no Zstandard frame and no metadata after " + expandedBytes
                         + " bytes, found 0x" + Integer.toHexString(magic));
             }
             if (held.remaining() < ZstdFrameHeader.lengthOf(held)) {
@@ -205,7 +205,7 @@ public final class Expand {
             frameBytesLeft = ZstdFrameHeader.read(held, where).contentBytes();
             if (frameBytesLeft > limitBytes - expandedBytes) {
                 throw new IntegrityFailed(where + " claims at least " + (expandedBytes + frameBytesLeft)
-                        + " bytes, allowed are " + limitBytes);
+                        + " bytes, the limit is " + limitBytes);
             }
             state = State.FRAME_BODY;
             FrameWatcher watching = watcher;
@@ -278,7 +278,7 @@ public final class Expand {
             }
             ByteBuffer footer = held.slice(held.position(), FactsFrame.FOOTER_BYTES);
             if (FactsFrame.jsonLength(footer, where) != json.capacity()) {
-                throw new IntegrityFailed(where + " has a footer that does not fit its facts");
+                throw new IntegrityFailed(where + " has a footer that does not match its metadata");
             }
             held.position(held.position() + FactsFrame.FOOTER_BYTES);
             state = State.END;
@@ -287,21 +287,21 @@ public final class Expand {
 
         private @Nullable ByteBuf refuseTrailing() {
             if (held.hasRemaining()) {
-                throw new IntegrityFailed(where + " goes on behind its footer");
+                throw new IntegrityFailed(where + " has more bytes after its footer");
             }
             return null;
         }
 
         private void finish() {
             if (state != State.END) {
-                throw new IntegrityFailed(where + " ends after " + expandedBytes + " bytes without facts and footer ("
-                        + state + ", " + held.remaining() + " bytes left)");
+                throw new IntegrityFailed(where + " ends after " + expandedBytes
+                        + " bytes without metadata and footer (" + state + ", " + held.remaining() + " bytes left)");
             }
             String text;
             try {
                 text = StandardCharsets.UTF_8.newDecoder().decode(json.flip()).toString();
             } catch (CharacterCodingException e) {
-                throw new IntegrityFailed(where + " has facts that are no UTF-8", e);
+                throw new IntegrityFailed(where + " has metadata that is not UTF-8", e);
             }
             Sinks.EmitResult told = facts.tryEmitValue(text);
             assert told != Sinks.EmitResult.FAIL_NON_SERIALIZED;

@@ -31,7 +31,7 @@ public final class FactsFrame {
     public static ByteBuf write(String json) {
         byte[] utf8 = json.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > MAX_JSON_BYTES) {
-            throw new IllegalArgumentException("facts of " + utf8.length + " bytes, allowed are " + MAX_JSON_BYTES);
+            throw new IllegalArgumentException("metadata of " + utf8.length + " bytes, the limit is " + MAX_JSON_BYTES);
         }
         int length = HEADER_BYTES + utf8.length + FOOTER_BYTES;
         ByteBuf out = ByteBufAllocator.DEFAULT.heapBuffer(length, length);
@@ -68,15 +68,15 @@ public final class FactsFrame {
     public static ByteBuffer json(ByteBuffer frame, String where) {
         ByteBuffer in = frame.duplicate().order(ByteOrder.LITTLE_ENDIAN);
         if (in.remaining() < HEADER_BYTES || in.getInt() != FACTS_MAGIC || in.getInt() != in.remaining()) {
-            throw new IntegrityFailed(where + " has no facts where its footer points");
+            throw new IntegrityFailed(where + " has no metadata where its footer points");
         }
         return in.slice();
     }
 
     static int checkedLength(int length, String where) {
         if (length < 0 || length > MAX_JSON_BYTES) {
-            throw new IntegrityFailed(where + " claims facts of " + Integer.toUnsignedString(length)
-                    + " bytes, allowed are " + MAX_JSON_BYTES);
+            throw new IntegrityFailed(where + " claims metadata of " + Integer.toUnsignedString(length)
+                    + " bytes, the limit is " + MAX_JSON_BYTES);
         }
         return length;
     }

@@ -101,7 +101,7 @@ public final class UnsealRange {
                 if (from == null) {
                     if (ended && segment <= SealGeometry.segmentOf(plain.end() - 1)) {
                         throw new IntegrityFailed(
-                                context.name() + " is corrupt: it is cut before sealed segment " + segment);
+                                context.name() + " is corrupt: it is truncated before encrypted segment " + segment);
                     }
                     return null;
                 }
@@ -120,7 +120,8 @@ public final class UnsealRange {
             sealed.flip();
             int length = sealed.remaining() - SealGeometry.TAG_BYTES;
             if (length < 0) {
-                throw new IntegrityFailed(context.name() + " is corrupt: it is cut in sealed segment " + segment);
+                throw new IntegrityFailed(
+                        context.name() + " is corrupt: it is truncated in encrypted segment " + segment);
             }
             ByteBuf out = ByteBufAllocator.DEFAULT.heapBuffer(Math.max(length, 1));
             try {
@@ -154,7 +155,7 @@ public final class UnsealRange {
                     return;
                 } catch (AuthenticationFailed e) {
                     throw new IntegrityFailed(
-                            context.name() + " is corrupt: sealed segment " + segment + " does not open", e);
+                            context.name() + " is corrupt: encrypted segment " + segment + " cannot be decrypted", e);
                 }
             }
             AuthenticationFailed last = null;
@@ -169,7 +170,7 @@ public final class UnsealRange {
                 }
             }
             throw new ForeignObject(
-                    context.name() + " is corrupt or forged: sealed segment " + segment + " fails authentication",
+                    context.name() + " is corrupt or forged: encrypted segment " + segment + " fails authentication",
                     last);
         }
 

@@ -123,8 +123,9 @@ public final class UnsealStage {
             sealed.flip();
             if (sealed.remaining() < SealGeometry.TAG_BYTES) {
                 throw segment == 0
-                        ? new ForeignObject(context.name() + " is corrupt: it is cut in its first segment", null)
-                        : new IntegrityFailed(context.name() + " is corrupt: it is cut in sealed segment " + segment);
+                        ? new ForeignObject(context.name() + " is corrupt: it is truncated in its first segment", null)
+                        : new IntegrityFailed(
+                                context.name() + " is corrupt: it is truncated in encrypted segment " + segment);
             }
             int length = sealed.remaining() - SealGeometry.TAG_BYTES;
             ByteBuf out = ByteBufAllocator.DEFAULT.heapBuffer(Math.max(length, 1));
@@ -167,13 +168,13 @@ public final class UnsealStage {
         private void openNext(SegmentPosition position, ByteBuffer plain) {
             Unsealer opened = unsealer;
             if (opened == null) {
-                throw new IllegalStateException("sealed segment " + segment + " before the first");
+                throw new IllegalStateException("encrypted segment " + segment + " before the first");
             }
             try {
                 opened.open(segment, position, sealed, plain);
             } catch (AuthenticationFailed e) {
                 throw new IntegrityFailed(
-                        context.name() + " is corrupt: sealed segment " + segment + " does not open as "
+                        context.name() + " is corrupt: encrypted segment " + segment + " cannot be decrypted as "
                                 + (position == SegmentPosition.LAST ? "the last one" : "one in the middle"),
                         e);
             }

@@ -54,7 +54,7 @@ record ZstdFrameHeader(long contentBytes) {
         long window = single ? content : window(windowDescriptor);
         if (content < 0 || window < 0 || window > MAX_WINDOW_BYTES) {
             throw new IntegrityFailed(where + " has a Zstandard frame with a window of " + Long.toUnsignedString(window)
-                    + " bytes for " + Long.toUnsignedString(content) + ", allowed are " + MAX_WINDOW_BYTES);
+                    + " bytes for " + Long.toUnsignedString(content) + ", the limit is " + MAX_WINDOW_BYTES);
         }
         return new ZstdFrameHeader(content);
     }

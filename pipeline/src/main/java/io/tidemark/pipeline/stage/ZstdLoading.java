@@ -23,7 +23,7 @@ public final class ZstdLoading {
                 "the native library of Zstandard cannot be loaded: " + message,
                 "the directory lib/ of the installation has none for this processor, and "
                         + System.getProperty("java.io.tmpdir")
-                        + " is read-only or mounted noexec: install all of lib/, or name a directory where programs may lie, with"
+                        + " is read-only or mounted noexec: install all of lib/, or name a directory that allows programs, with"
                         + " TIDEMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY",
                 error);
     }

@@ -42,7 +42,7 @@ public record AsFoundSegment(
                 || size > Integer.MAX_VALUE
                 || !WalSegmentSize.isPossible((int) size)) {
             throw new IntegrityFailed(
-                    name.objectName() + " is not an encrypted WAL segment, according to its facts: " + facts);
+                    name.objectName() + " is not an encrypted WAL segment, according to its metadata: " + facts);
         }
         boolean partial = facts.json().has("partial");
         return new AsFoundSegment(

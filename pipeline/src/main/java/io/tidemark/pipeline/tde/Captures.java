@@ -230,7 +230,7 @@ public final class Captures {
         if (receipt instanceof PutReceipt.Foreign foreign) {
             throw new IntegrityFailed(
                     foreign.name() + " in " + repository + " is damaged or forged: " + foreign.why(),
-                    "somebody writes into the repository, or its disk is failing; pg_tde's keys cannot be kept there");
+                    "another program writes to the repository, or its disk is failing; pg_tde's keys cannot be kept there");
         }
         if (receipt instanceof PutReceipt.Conflict conflict) {
             throw new IntegrityFailed(

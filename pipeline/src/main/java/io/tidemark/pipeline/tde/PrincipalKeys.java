@@ -146,7 +146,7 @@ public final class PrincipalKeys {
                 Reason.ABSENT,
                 "principal key \"" + info.name() + "\" is at provider " + info.provider()
                         + ", which no provider file of pg_tde describes" + damage,
-                "is " + TdeFiles.DIRECTORY + "/ whole?",
+                "is " + TdeFiles.DIRECTORY + "/ complete?",
                 null);
     }
 

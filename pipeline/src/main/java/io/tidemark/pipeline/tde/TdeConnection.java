@@ -68,7 +68,7 @@ public final class TdeConnection implements TdeSource {
     public Mono<Boolean> hasContent(FilePath file) {
         String path = file.toString();
         if (!path.matches("[A-Za-z0-9_./]+")) {
-            return Mono.error(new IllegalArgumentException("no path of a relation's file: " + path));
+            return Mono.error(new IllegalArgumentException("not the path of a relation's file: " + path));
         }
         return sql.query("select coalesce((pg_stat_file('" + path + "', true)).size, 0) > 0")
                 .map(result -> "t".equals(result.single().text(0)))

@@ -26,7 +26,7 @@ public final class KnownPostgres {
     public static void requireForBackup(String server, int major) {
         if (isNewer(major)) {
             throw new NotInThisVersion(
-                    server + " is of PostgreSQL " + major + ", and " + NEWEST
+                    server + " is from PostgreSQL " + major + ", and " + NEWEST
                             + " is the newest that this version of Tidemark backs up",
                     "upgrade Tidemark; the server's WAL is archived meanwhile, and pg_basebackup of PostgreSQL " + major
                             + " can take a backup now");

@@ -106,11 +106,11 @@ final class PageSequence {
         }
         long system = WalPageHeader.systemIdentifier(bytes);
         if (system != systemIdentifier) {
-            return page("is of system identifier " + Long.toUnsignedString(system) + ", those before are of "
+            return page("has system identifier " + Long.toUnsignedString(system) + ", the earlier ones have "
                     + Long.toUnsignedString(systemIdentifier));
         }
         if (WalPageHeader.segmentBytes(bytes) != known.bytes() || WalPageHeader.walBlockBytes(bytes) != blockBytes) {
-            return page("is of another segment size or block size than those before");
+            return page("has a different segment size or block size than those before");
         }
         return null;
     }
@@ -123,7 +123,7 @@ final class PageSequence {
             return header.isPostgresMagic()
                     ? new Objection(
                             WalEnd.Kind.NOT_SUPPORTED, found + ", which none of " + KnownPostgres.RANGE + " writes")
-                    : new Objection(WalEnd.Kind.PAGE_HEADER, found + ", which is no WAL");
+                    : new Objection(WalEnd.Kind.PAGE_HEADER, found + ", which is not WAL");
         }
         if (!header.has(WalPageHeader.LONG_HEADER)) {
             return new Objection(WalEnd.Kind.PAGE_HEADER, "first page has no long header");

@@ -125,7 +125,7 @@ final class RecordSequence {
             case SEEKING -> continues ? resume(next, claimed) : begin();
             case BETWEEN ->
                 continues ? "continues a record with " + claimed + " bytes, but the one before it was complete" : null;
-            case SWITCHED -> "is written although a switch record stands before it";
+            case SWITCHED -> "is written although a switch record comes before it";
             case TAIL, HEADER, BODY -> {
                 if (next.givesUpRecord()) {
                     // The server crashed after it had written the beginning of the record, and gave the record up. So
@@ -173,7 +173,7 @@ final class RecordSequence {
         while (isSwitched() && body.hasRemaining()) {
             if (body.get() != 0) {
                 throw new IntegrityFailed(
-                        "page " + next.address() + " has bytes behind the switch record at " + recordStart);
+                        "page " + next.address() + " has bytes after the switch record at " + recordStart);
             }
         }
     }

@@ -213,7 +213,7 @@ public final class SegmentCheck {
         }
         WalSegmentSize size = segmentSize;
         if (size == null || offset >= size.bytes()) {
-            throw refused("goes on behind the " + (size == null ? 0 : size.bytes()) + " bytes of a segment");
+            throw refused("is longer than the " + (size == null ? 0 : size.bytes()) + " bytes of a segment");
         }
         if (unwritten) {
             return;
@@ -227,7 +227,7 @@ public final class SegmentCheck {
         if (records.isSwitched()) {
             unwritten = extent == Extent.PARTIAL || isLeftOver();
             if (!isZero() && !unwritten) {
-                throw refused("has bytes at offset " + offset + " behind a switch record");
+                throw refused("has bytes at offset " + offset + " after a switch record");
             }
             return;
         }
@@ -250,7 +250,7 @@ public final class SegmentCheck {
             return;
         }
         if (zerosFrom.isValid()) {
-            throw refused("has bytes at offset " + offset + " behind pages of zeros");
+            throw refused("has bytes at offset " + offset + " after pages of zeros");
         }
         checkShortHeader(header, address);
         walk(header);
@@ -272,8 +272,8 @@ public final class SegmentCheck {
         }
         systemIdentifier = WalPageHeader.systemIdentifier(page);
         if (expectedSystem != null && systemIdentifier != expectedSystem) {
-            throw refused("is of system identifier " + Long.toUnsignedString(systemIdentifier)
-                    + ", but this cluster is " + Long.toUnsignedString(expectedSystem));
+            throw refused("has system identifier " + Long.toUnsignedString(systemIdentifier) + ", but this cluster is "
+                    + Long.toUnsignedString(expectedSystem));
         }
         int bytes = WalPageHeader.segmentBytes(page);
         if (!WalSegmentSize.isPossible(bytes)) {
@@ -306,7 +306,7 @@ public final class SegmentCheck {
         if (header.isPostgresMagic()) {
             throw new NotInThisVersion(name + " " + found + ", which none of " + KnownPostgres.RANGE + " writes");
         }
-        throw refused(found + ", which is no WAL");
+        throw refused(found + ", which is not WAL");
     }
 
     private void checkHeader(WalPageHeader header, Lsn address) {

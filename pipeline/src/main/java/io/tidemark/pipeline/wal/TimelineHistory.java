@@ -77,7 +77,7 @@ public record TimelineHistory(TimelineId timeline, List<Ancestor> ancestors) {
             }
             Matcher parts = ENTRY.matcher(line);
             if (!parts.matches()) {
-                throw new IllegalArgumentException("no line of a timeline history: '" + printable(entry) + "'");
+                throw new IllegalArgumentException("not a line of a timeline history: '" + printable(entry) + "'");
             }
             TimelineId parent = TimelineId.of(Long.parseLong(parts.group(1)));
             if (last != null && parent.compareTo(last) <= 0) {

@@ -230,7 +230,7 @@ final class ConvertTest {
 
         assertThat(report.problems())
                 .singleElement()
-                .satisfies(problem -> assertThat(problem).contains("opens to sha256", "is stored with"));
+                .satisfies(problem -> assertThat(problem).contains("decrypts to sha256", "is stored with"));
     }
 
     @Test

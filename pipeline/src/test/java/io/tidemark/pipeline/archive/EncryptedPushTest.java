@@ -257,9 +257,9 @@ final class EncryptedPushTest {
                         .filter(event -> event.kind().code().equals("TM-ARC-009"))
                         .map(Event::toString))
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("did not come within 2 s"),
-                        second -> assertThat(second).contains("did not come within 1 s"),
-                        afterAnAnswer -> assertThat(afterAnAnswer).contains("did not come within 2 s"));
+                        first -> assertThat(first).contains("did not arrive within 2 s"),
+                        second -> assertThat(second).contains("did not arrive within 1 s"),
+                        afterAnAnswer -> assertThat(afterAnAnswer).contains("did not arrive within 2 s"));
     }
 
     /**

@@ -147,8 +147,8 @@ final class OnlineBackupTest {
 
         assertThat(run().warnings())
                 .containsExactly(
-                        "/etc/postgresql/17/main/conf.d/extra.conf lies outside the data directory and is not included",
-                        "/etc/postgresql/17/main/postgresql.conf lies outside the data directory and is not included");
+                        "/etc/postgresql/17/main/conf.d/extra.conf is outside the data directory and is not included",
+                        "/etc/postgresql/17/main/postgresql.conf is outside the data directory and is not included");
     }
 
     @Test

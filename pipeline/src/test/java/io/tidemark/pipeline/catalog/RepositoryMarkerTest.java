@@ -34,7 +34,7 @@ class RepositoryMarkerTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'format':1 | } | no JSON",
+                "{'format':1 | } | not JSON",
                 "'format':1 | 'format':1.0 | expected a whole number",
                 "'format':1 | 'format':'1' | expected a whole number",
                 "'format':1 | 'format':15e-1 | expected a whole number",
@@ -42,14 +42,14 @@ class RepositoryMarkerTest {
                 "'format':1, | 'format':1,'format':1, | twice",
                 "'format':1, | 'format':1,'x':[[[[[[[[[[[[[[[[[[0]]]]]]]]]]]]]]]]]], | nested deeper",
                 "'format':1, | 'format':1,'x':1, | unknown field 'x'",
-                "'format':1, | 'format':1,/* */ | no JSON",
+                "'format':1, | 'format':1,/* */ | not JSON",
                 "'format':1, | `` | no field 'format'",
                 "3f0c9a52 | 3F0C9A52 | cluster",
                 "0123456789abcdef0123456789abcdef | 0123 | repository",
                 "15:00:00.000000Z | 15:00:00Z | not a time",
                 "15:00:00.000000Z | 25:00:00.000000Z | not a time",
-                "} | }{} | no JSON",
-                "{ | [{ | no JSON object"
+                "} | }{} | not JSON",
+                "{ | [{ | not a JSON object"
             })
     void parse_hostileText_isRefusedSayingWhy(String replaced, String by, String why) {
         assertThatThrownBy(() -> parse(GOOD.replace(replaced, by)))
@@ -62,7 +62,7 @@ class RepositoryMarkerTest {
         byte[] bytes = GOOD.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
         bytes[20] = (byte) 0xC0;
 
-        assertThatThrownBy(() -> RepositoryMarker.parse(ByteBuffer.wrap(bytes))).hasMessageContaining("no UTF-8");
+        assertThatThrownBy(() -> RepositoryMarker.parse(ByteBuffer.wrap(bytes))).hasMessageContaining("not UTF-8");
     }
 
     @Test

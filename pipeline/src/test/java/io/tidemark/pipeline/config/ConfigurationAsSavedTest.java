@@ -171,13 +171,13 @@ final class ConfigurationAsSavedTest {
                 "cluster:\\n  prod:\\n    node:\u00a0a\\n    root: b|tidemark.yaml:3: has a no-break space (U+00A0)",
                 "limits:\\n  memory: \u201c64MiB\u201d|not \"\u201c64MiB\u201d\"; it has a typographic quote (U+201C)",
                 "repository:\\n  a:\\n    directory: /backup\u00a0|tidemark.yaml:3: repository.a.directory: expected an absolute path",
-                "cluster:\\n  prod:\\n    node:a|tidemark.yaml:3: a blank is missing after the colon; cluster.prod is not a setting itself",
-                "cluster:\\n  prod:\\n    node:a\\n    root: b|tidemark.yaml:3: is not valid YAML: a blank is missing after the colon",
+                "cluster:\\n  prod:\\n    node:a|tidemark.yaml:3: a space is missing after the colon; cluster.prod is not a setting itself",
+                "cluster:\\n  prod:\\n    node:a\\n    root: b|tidemark.yaml:3: is not valid YAML: a space is missing after the colon",
                 "cluster:\\n  prod:\\n   node: a\\n    root: b|tidemark.yaml:4: is not valid YAML: the line is indented more",
                 "repository:\\n  - local: { directory: /x }|tidemark.yaml:2: repository is not a list: write a name and a colon",
                 "repository: /backup|repository is not a setting itself; below it stands a name that you choose, and below that: directory",
                 "cluster\uff1a\\n  prod: x|has a wide colon (U+FF1A)",
-                "limits:\\n\tmemory: 64MiB|tidemark.yaml:2: is not valid YAML: a tab indents the line: type blanks",
+                "limits:\\n\tmemory: 64MiB|tidemark.yaml:2: is not valid YAML: a tab indents the line: use spaces",
             })
     void mistakeInTheFile_isReportedWithItsLineAndAdvice(String yaml, String words) throws IOException {
         assertThat(fault(yaml.replace("\\n", "\n"))).contains(words);

@@ -147,7 +147,7 @@ class KeysetAccessTest {
 
         assertThatThrownBy(() -> open(cluster.access()))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("it is of cluster " + other.marker.cluster());
+                .hasMessageContaining("it belongs to cluster " + other.marker.cluster());
     }
 
     @Test
@@ -169,7 +169,7 @@ class KeysetAccessTest {
         assertThatThrownBy(
                         () -> cluster.access().open(cluster.store, other.marker).block())
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("it is of cluster " + cluster.marker.cluster());
+                .hasMessageContaining("it belongs to cluster " + cluster.marker.cluster());
     }
 
     @Test

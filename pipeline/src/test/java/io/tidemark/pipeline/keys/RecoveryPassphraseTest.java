@@ -87,7 +87,7 @@ final class RecoveryPassphraseTest {
 
         assertThatThrownBy(() -> opens(key, passphrase))
                 .isInstanceOf(KeysFailed.class)
-                .hasMessageContaining("does not open with this passphrase")
+                .hasMessageContaining("cannot be decrypted with this passphrase")
                 .satisfies(e -> assertThat(e.getMessage()).doesNotContain("pferd"));
     }
 }

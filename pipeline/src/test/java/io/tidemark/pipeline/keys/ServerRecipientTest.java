@@ -145,7 +145,7 @@ class ServerRecipientTest {
 
         assertThatThrownBy(() -> one(identity(null).open(moved)))
                 .isInstanceOf(io.tidemark.crypto.AuthenticationFailed.class)
-                .hasMessageContaining("damaged, was moved here or is a forgery");
+                .hasMessageContaining("corrupt, forged, or from another repository");
     }
 
     @Test

@@ -93,7 +93,7 @@ final class ConnectionSettingsTest {
             quoteCharacter = '"',
             value = {
                 "hots=/s|no connection parameter \"hots\"; nearest: host",
-                "host|no \"=\" behind the word at character 1",
+                "host|no \"=\" after the word at character 1",
                 "user='a|the quote at character 6 does not end",
                 "password=hunter2|a password has no place in a connection string HINT put it into a password file",
                 "postgresql://me:hunter2@a/db|a password has no place",
@@ -104,7 +104,7 @@ final class ConnectionSettingsTest {
                 "postgresql://a/db?nope|a URI parameter without \"=\"",
                 "postgresql://a/%zz|two hex digits",
                 "postgresql://a/%00|not by 00",
-                "postgresql://a/%ff|no UTF-8",
+                "postgresql://a/%ff|not UTF-8",
                 "host=a,b hostaddr=1.1.1.1|2 hosts, but 1 hostaddrs",
                 "host=a,b port=1,2,3|2 hosts, but 3 ports",
                 "port=0|port: expected a number from 1 to 65535",

@@ -107,9 +107,9 @@ final class FilesOfLibpqTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "host = localhost|:2: there is a blank before \"=\"",
-                "host= localhost|:2: host begins with a blank or a quote",
-                "host=\"localhost\"|:2: host begins with a blank or a quote",
+                "host = localhost|:2: there is a space before \"=\"",
+                "host= localhost|:2: host begins with a space or a quote",
+                "host=\"localhost\"|:2: host begins with a space or a quote",
                 "sslcrl=/x|sslcrl has no place here",
             })
     void serviceFile_thatPsqlReadsOtherwiseThanMeant_isRefusedByLine(String line, String words) {

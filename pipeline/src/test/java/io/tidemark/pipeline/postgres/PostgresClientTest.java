@@ -206,7 +206,7 @@ final class PostgresClientTest {
             assertThat(facts.majorVersion()).isEqualTo(20);
             assertThatThrownBy(() -> KnownPostgres.requireForBackup(facts.where(), facts.majorVersion()))
                     .isInstanceOf(NotInThisVersion.class)
-                    .hasMessageContaining("is of PostgreSQL 20, and 19 is the newest");
+                    .hasMessageContaining("is from PostgreSQL 20, and 19 is the newest");
         }
     }
 

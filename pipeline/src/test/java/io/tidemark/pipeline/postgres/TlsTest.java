@@ -143,7 +143,7 @@ final class TlsTest {
                 assertThatThrownBy(() -> connect(conninfo(server) + " sslmode=" + mode))
                         .isInstanceOf(PostgresFailed.class)
                         .hasMessageContaining("no TLS with localhost (127.0.0.1):" + server.port())
-                        .hasMessageContaining("not issued by whom we trust (" + roots());
+                        .hasMessageContaining("not issued by a trusted authority (" + roots());
             }
         }
     }
@@ -255,7 +255,7 @@ final class TlsTest {
         try (ScriptedPostgres server = ScriptedPostgres.playing(plain, plain)) {
             assertThatThrownBy(() -> connect(conninfo(server) + " " + mode))
                     .isInstanceOf(PostgresFailed.class)
-                    .hasMessageContaining("but not SCRAM-SHA-256-PLUS: somebody between may have taken it out");
+                    .hasMessageContaining("but not SCRAM-SHA-256-PLUS: an attacker on the network may have removed it");
 
             ClientUnderTest.await(connect(conninfo(server) + " channel_binding=disable " + mode)
                     .close());

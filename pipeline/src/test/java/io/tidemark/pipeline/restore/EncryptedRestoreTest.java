@@ -367,7 +367,7 @@ final class EncryptedRestoreTest {
 
         assertThatThrownBy(() -> bench.restored(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("is to lie plain");
+                .hasMessageContaining("is recorded as an unencrypted page of zeros");
         assertThat(bench.target().resolve("global/pg_control")).doesNotExist();
     }
 
@@ -454,8 +454,8 @@ final class EncryptedRestoreTest {
 
         assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.contains("principal key \"of next year\"")
-                        && line.contains("for WAL from 0/4000050 on: CANNOT BE HAD"));
-        assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal keys cannot be had from here"));
+                        && line.contains("for WAL from 0/4000050 on: NOT AVAILABLE"));
+        assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal keys cannot be fetched from here"));
     }
 
     /** The version of pg_tde on this host is known only when the server starts. */

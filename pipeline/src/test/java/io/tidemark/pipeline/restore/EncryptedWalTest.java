@@ -164,7 +164,7 @@ final class EncryptedWalTest {
         assertThat(Files.readString(bench.target().resolve("postgresql.auto.conf")))
                 .contains("wal_recycle = 'off'\n");
         assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
-                .contains("UNENCRYPTED", "CANNOT BE HAD from here", "\"basic-server-2\"", "wal_keys");
+                .contains("UNENCRYPTED", "NOT AVAILABLE from here", "\"basic-server-2\"", "wal_keys");
     }
 
     /** The WAL in the backup is encrypted with the new key, and each run makes another key. */

@@ -278,7 +278,7 @@ final class OldWalTest {
         Files.createDirectory(data.resolve("pg_tde"));
         Files.write(data.resolve("pg_tde/wal_keys"), new byte[320]);
 
-        assertRefused(request(), "pg_tde's key for it cannot be had");
+        assertRefused(request(), "pg_tde's key for it is not available");
     }
 
     @Test

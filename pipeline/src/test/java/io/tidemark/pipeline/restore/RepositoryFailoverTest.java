@@ -189,7 +189,7 @@ final class RepositoryFailoverTest {
         Restore.Done done = restored(damaged);
 
         assertThat(done.plan().source().name()).isEqualTo("oslo");
-        assertThat(done.remarks()).anyMatch(remark -> remark.contains("paris") && remark.contains("sealed segment"));
+        assertThat(done.remarks()).anyMatch(remark -> remark.contains("paris") && remark.contains("encrypted segment"));
         assertThat(target.resolve("base/5/9")).hasBinaryContent(RandomContent.random(300_000, 9));
     }
 

@@ -293,7 +293,8 @@ final class RivalBranchesTest {
         RestorePlan plan = plan(latest());
 
         assertThat(plan.through()).contains("000000010000000000000006");
-        assertThat(plan.draft().notes()).anySatisfy(note -> assertThat(note).contains(rival, "opens under no key"));
+        assertThat(plan.draft().notes())
+                .anySatisfy(note -> assertThat(note).contains(rival, "cannot be decrypted with any key"));
     }
 
     @Test

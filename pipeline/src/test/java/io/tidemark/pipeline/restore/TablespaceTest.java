@@ -164,7 +164,7 @@ final class TablespaceTest {
         assertThat(RestoredTablespaces.read(target))
                 .contains(new RestoredTablespaces(RestoredTablespaces.Location.INSIDE, new TimelineId(1)));
         assertThat(PlanText.lines(plan, ZoneOffset.UTC))
-                .anyMatch(line -> line.startsWith("note") && line.contains("come to lie in the copy's pg_tblspc"))
+                .anyMatch(line -> line.startsWith("note") && line.contains("will be in the copy's pg_tblspc"))
                 .anyMatch(line -> line.startsWith("note") && line.contains("starts no logical subscription"));
     }
 

@@ -48,7 +48,7 @@ final class TargetPlanTest {
 
         assertThat(plan.settings()).contains(new ServerSetting("recovery_target_action", "pause"));
         assertThat(plan.notes())
-                .anySatisfy(note -> assertThat(note).contains("waits for ever", "pg_wal_replay_resume()"));
+                .anySatisfy(note -> assertThat(note).contains("waits forever", "pg_wal_replay_resume()"));
     }
 
     /** The old server went on for a while after the promotion, so the new timeline does not have all of its WAL. */

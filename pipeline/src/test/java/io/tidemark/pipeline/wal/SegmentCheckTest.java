@@ -92,11 +92,11 @@ final class SegmentCheckTest {
 
         byte[] dirty = switched.clone();
         dirty[MIB - 1] = 1;
-        refused(dirty, "behind a switch record");
+        refused(dirty, "after a switch record");
         byte[] dirtyPage = switched.clone();
         int behind = lastNonZero(switched) + 9;
         dirtyPage[behind] = 1;
-        refused(dirtyPage, "behind the switch record");
+        refused(dirtyPage, "after the switch record");
     }
 
     @Test
@@ -105,7 +105,7 @@ final class SegmentCheckTest {
         byte[] zeroPages = made(SEED).full();
         Arrays.fill(zeroPages, 50 * 8192, MIB, (byte) 0);
         refused(zeroPages, "is not complete");
-        refused(new byte[MIB], "no WAL");
+        refused(new byte[MIB], "not WAL");
     }
 
     @Test
@@ -114,7 +114,7 @@ final class SegmentCheckTest {
 
         refused(Arrays.copyOf(full, MIB - 8192), "bytes");
         refused(Arrays.copyOf(full, MIB - 1), "bytes");
-        refused(Arrays.copyOf(full, MIB + 8192), "goes on behind");
+        refused(Arrays.copyOf(full, MIB + 8192), "is longer than");
         refused(Arrays.copyOf(full, MIB + 1), "bytes");
         refused(Arrays.copyOf(full, 100), "not even one page");
         refused(new byte[0], "not even one page");
@@ -270,7 +270,7 @@ final class SegmentCheckTest {
         }
         byte[] hole = full.clone();
         Arrays.fill(hole, 8192, 16_384, (byte) 0);
-        assertThatThrownBy(() -> ofNewer(20, hole)).hasMessageContaining("behind pages of zeros");
+        assertThatThrownBy(() -> ofNewer(20, hole)).hasMessageContaining("after pages of zeros");
     }
 
     @Test

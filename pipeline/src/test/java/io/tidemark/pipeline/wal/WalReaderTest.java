@@ -270,7 +270,7 @@ final class WalReaderTest {
         ends(wal, 8202, 0x20, WalEnd.Kind.PAGE_HEADER, "says that it is that of 0/302000");
         ends(wal, 8208, 1, WalEnd.Kind.PAGE_HEADER, "continues a record with ");
         ends(wal, 0, 0x80, WalEnd.Kind.NOT_SUPPORTED, "magic 0xd196, which none of PostgreSQL 15 to 19 writes");
-        ends(wal, 1, 0x80, WalEnd.Kind.PAGE_HEADER, "magic 0x5116, which is no WAL");
+        ends(wal, 1, 0x80, WalEnd.Kind.PAGE_HEADER, "magic 0x5116, which is not WAL");
         ends(wal, 2, 0x2, WalEnd.Kind.PAGE_HEADER, "first page has no long header");
         ends(wal, 34, 0x20, WalEnd.Kind.PAGE_HEADER, "says that a segment has 3145728 bytes");
         ends(wal, 37, 0x01, WalEnd.Kind.NOT_SUPPORTED, "says that a WAL block has 8448 bytes");
@@ -310,8 +310,8 @@ final class WalReaderTest {
         shortHeader[MIB + 2] ^= 0x2;
 
         assertThat(ReadWal.of(ReadWal.SECOND_OF_A_MEBIBYTE, system).end().why())
-                .contains("page header at 0/200000: is of system identifier 7700000000000000000");
-        assertThat(ReadWal.of(ReadWal.SECOND_OF_A_MEBIBYTE, sizes).end().why()).contains("another segment size");
+                .contains("page header at 0/200000: has system identifier 7700000000000000000");
+        assertThat(ReadWal.of(ReadWal.SECOND_OF_A_MEBIBYTE, sizes).end().why()).contains("a different segment size");
         assertThat(ReadWal.of(ReadWal.SECOND_OF_A_MEBIBYTE, shortHeader).end().why())
                 .contains("has no long header, though a segment begins there");
     }

@@ -87,10 +87,10 @@ public record KeyBlock(
 
     private static void checkWrapping(@Nullable KeyWrapping found, @Nullable KeyWrapping asked) {
         if (asked == null && found != null) {
-            throw new MalformedMessage("the key is wrapped, and was wanted in clear");
+            throw new MalformedMessage("the key is wrapped, expected an unwrapped one");
         }
         if (asked != null && found == null) {
-            throw new MalformedMessage("the key is in clear, and was wanted wrapped");
+            throw new MalformedMessage("the key is not wrapped, expected a wrapped one");
         }
         if (asked != null && !asked.equals(found)) {
             throw new MalformedMessage("the key is wrapped with another key or in another way than was asked for");

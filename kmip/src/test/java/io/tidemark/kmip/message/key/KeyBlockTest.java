@@ -67,10 +67,10 @@ final class KeyBlockTest {
     @Test
     void read_wrappedWhereClearWasAskedFor_orTheOtherWay_isRefused() {
         refused(
-                "is wrapped, and was wanted in clear",
+                "is wrapped, expected an unwrapped one",
                 block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
                 null);
-        refused("is in clear, and was wanted wrapped", block(1, value(clear(32)), 256, null), WRAPPING);
+        refused("is not wrapped, expected a wrapped one", block(1, value(clear(32)), 256, null), WRAPPING);
         refused(
                 "with another key or in another way",
                 block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),

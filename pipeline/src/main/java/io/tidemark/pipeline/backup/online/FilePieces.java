@@ -331,7 +331,7 @@ public final class FilePieces implements ServerPieces {
         TreeSet<Long> said = HeaderFiles.tablespaces(map);
         if (!read.equals(said)) {
             throw new RefusedForSafety(
-                    "a tablespace was made or dropped in the moment in which the backup began: " + read
+                    "a tablespace was created or dropped just as the backup began: " + read
                             + " were read, and the server says " + said,
                     "start the backup again");
         }

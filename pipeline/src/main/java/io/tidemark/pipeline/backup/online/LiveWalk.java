@@ -142,11 +142,11 @@ public final class LiveWalk implements AutoCloseable {
         }
         if (LeftOut.isPostgresOwn(path)) {
             throw new RefusedForSafety(
-                    onDisk + " is a link, and PostgreSQL's own files lie behind it",
+                    onDisk + " is a link, and PostgreSQL's own files are in its target",
                     "only pg_wal and tablespaces may be links; move the files back");
         }
-        warnings.accept(onDisk + (Files.exists(onDisk) ? " is a link" : " is a link that leads nowhere")
-                + "; what lies behind it is not backed up");
+        warnings.accept(
+                onDisk + (Files.exists(onDisk) ? " is a link" : " is a broken link") + "; its target is not backed up");
         return null;
     }
 }

@@ -71,8 +71,8 @@ public final class OnlineFinalCheck implements FinalCheck {
         server.shape().require(control);
         SystemIdentifier system = new SystemIdentifier(control.systemIdentifier());
         if (!system.equals(server.system())) {
-            throw new IntegrityFailed(server.where() + " is of system " + server.system()
-                    + ", and the control file that it sent of system " + system);
+            throw new IntegrityFailed(server.where() + " belongs to system " + server.system()
+                    + ", and the control file that it sent to system " + system);
         }
         String backupLabel = reading.headerFiles().backupLabel();
         requireSame("START WAL LOCATION", reading.begun().start(), position(found(START, backupLabel)));

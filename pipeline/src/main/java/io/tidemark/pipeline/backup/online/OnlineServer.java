@@ -200,7 +200,7 @@ public record OnlineServer(
         List<String> lines = new ArrayList<>();
         for (String file : outside) {
             if (!Path.of(file).startsWith(directory)) {
-                lines.add(file + " lies outside the data directory and is not included");
+                lines.add(file + " is outside the data directory and is not included");
             }
         }
         return lines;

@@ -49,9 +49,8 @@ final class DamagedFiles {
                         Reason.WRONG,
                         first.file() + " cannot be decrypted with the key that pg_tde has for relation "
                                 + first.relation() + ", and no relation of database " + database + " does",
-                        "are the files in pg_tde/ this server's own, of now? If the relation is the database's only"
-                                + " encrypted one, and damaged, restore it (drop it only if nobody needs its rows), then start the"
-                                + " backup again",
+                        "are the files in pg_tde/ this server's current ones? If the relation is the database's only encrypted one,"
+                                + " and damaged, restore it (drop it only if nobody needs its rows), then start the backup again",
                         null);
             }
         });

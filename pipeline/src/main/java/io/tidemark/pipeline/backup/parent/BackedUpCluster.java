@@ -67,7 +67,7 @@ public record BackedUpCluster(
                     : Optional.empty();
         }
         if (!own.descendsFrom(earlier)) {
-            return Optional.of("its timeline " + backup.timeline().number() + " is none that timeline "
+            return Optional.of("its timeline " + backup.timeline().number() + " is not one that timeline "
                     + timeline.number() + " comes from");
         }
         return own.endOf(backup.timeline())

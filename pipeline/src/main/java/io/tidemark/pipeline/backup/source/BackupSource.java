@@ -41,7 +41,7 @@ public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys) 
         PgControl now = DataDirectory.readControl(directory.root());
         if (!now.equals(directory.control())) {
             throw new RefusedForSafety("pg_control of " + directory.root()
-                    + " changed during the backup: a server ran on it, and what was read does not fit together");
+                    + " changed during the backup: a server ran on it, and the files that were read are inconsistent");
         }
     }
 

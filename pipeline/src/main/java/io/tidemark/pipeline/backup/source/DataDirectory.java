@@ -56,7 +56,7 @@ public record DataDirectory(
         requireVersionsAgree(root, postgres, control);
         Path wal = root.resolve(WAL);
         if (!Files.isDirectory(wal)) {
-            throw new IntegrityFailed(wal + " is not a directory, or a link that leads to none");
+            throw new IntegrityFailed(wal + " is not a directory, or a link to one");
         }
         DataDirectory found = new DataDirectory(
                 root,
@@ -79,7 +79,7 @@ public record DataDirectory(
         PgControl control = readControl(root);
         if (!control.state().isShutDown()) {
             throw new RefusedForSafety(
-                    root + " is not stopped cleanly: pg_control says '" + control.state() + "'",
+                    root + " was not shut down cleanly: pg_control says '" + control.state() + "'",
                     "if this is the server's own directory and no copy of it, start the server and stop it with pg_ctl stop -m fast;"
                             + " a copy that is started takes part in what the server does");
         }
@@ -164,7 +164,7 @@ public record DataDirectory(
             location = link.toRealPath();
         } catch (IOException e) {
             throw new RefusedForSafety(
-                    "tablespace " + name + ": " + link + " leads nowhere, or in a circle: " + e.getMessage(), e);
+                    "tablespace " + name + ": " + link + " is a broken link, or a loop: " + e.getMessage(), e);
         }
         Path content = location.resolve(versionDirectory);
         if (!Files.isDirectory(content)) {
@@ -199,8 +199,8 @@ public record DataDirectory(
             }
             FilePath inside = one.inside();
             if (inside != null && inside.isBelow(FilePath.of(TABLESPACES))) {
-                throw new RefusedForSafety(
-                        "tablespace " + one.oid() + " lies at " + one.location() + ", where links of tablespaces are");
+                throw new RefusedForSafety("tablespace " + one.oid() + " is at " + one.location()
+                        + ", which is reserved for the links to tablespaces");
             }
         }
         if (walIsLink && wal.startsWith(root)) {

@@ -145,10 +145,10 @@ public final class SourceWalk implements AutoCloseable {
         }
         if (LeftOut.isPostgresOwn(path)) {
             throw new RefusedForSafety(
-                    onDisk + " is a link, and PostgreSQL's own files lie behind it",
+                    onDisk + " is a link, and PostgreSQL's own files are in its target",
                     "only pg_wal and tablespaces may be links; move the files back");
         }
-        warnings.accept(onDisk + " is a link; what lies behind it is not backed up");
+        warnings.accept(onDisk + " is a link; its target is not backed up");
         return Optional.of(new SourceLink(path, stat, LinkTarget.ofLink(onDisk)));
     }
 

@@ -51,9 +51,9 @@ public final class HistoryFiles {
     private static Mono<Void> requireSame(PutReceipt receipt, String where) {
         return receipt instanceof PutReceipt.Conflict
                 ? Mono.error(new IntegrityFailed(
-                        receipt.name() + " tells another history than " + where
+                        receipt.name() + " has a different history than " + where
                                 + " does: two servers were promoted to the same timeline",
-                        "let one of them go on to a new timeline: stop it, restore it with --latest, and promote that"))
+                        "move one of them to a new timeline: stop it, restore it with --latest, and promote that"))
                 : Mono.empty();
     }
 }

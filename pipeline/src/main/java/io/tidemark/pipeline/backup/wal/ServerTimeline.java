@@ -117,7 +117,7 @@ public final class ServerTimeline {
                         + ": this is a diverged old primary, or another server was promoted by mistake",
                 "back up the server on timeline " + later.timeline().number()
                         + "; or, if this one is right, say so with --timeline "
-                        + server.timeline().number() + ", or for good with tidemark timeline --abandon "
+                        + server.timeline().number() + ", or permanently with tidemark timeline --abandon "
                         + later.timeline().number());
     }
 }

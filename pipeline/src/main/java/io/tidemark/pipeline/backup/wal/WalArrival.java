@@ -52,7 +52,7 @@ public final class WalArrival {
     public record Span(WalSegmentName first, WalSegmentName last) {
         public Span {
             if (!first.timeline().equals(last.timeline()) || first.compareTo(last) > 0) {
-                throw new IllegalArgumentException("no span of WAL: " + first + " to " + last);
+                throw new IllegalArgumentException("not a span of WAL: " + first + " to " + last);
             }
         }
     }
@@ -154,8 +154,7 @@ public final class WalArrival {
         return new DeadlinePassed(
                 "WAL segment " + missing.segment() + " did not arrive in repository \"" + missing.target.name()
                         + "\", and nothing else did for " + patience.toSeconds() + " s: " + words,
-                "see to archive_command (tidemark check), then start the backup again; backup.archive-timeout is how long"
-                        + " it waits");
+                "check archive_command (tidemark check), then start the backup again; backup.archive-timeout is how long it waits");
     }
 
     private static final class Progressing {

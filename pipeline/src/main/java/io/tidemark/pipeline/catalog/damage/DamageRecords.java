@@ -153,7 +153,7 @@ public record DamageRecords(SealedObjects objects, SystemIdentifier system) {
         }
         return Optional.of(new Damage(
                 ObjectNames.parse(name.object())
-                        .orElseThrow(() -> new IllegalArgumentException("no name of an object: " + name.object())),
+                        .orElseThrow(() -> new IllegalArgumentException("not the name of an object: " + name.object())),
                 fields.word("state", Damage.Kind.class),
                 fields.text("why"),
                 fields.time("found"),

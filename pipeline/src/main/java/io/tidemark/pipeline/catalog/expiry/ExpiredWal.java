@@ -31,7 +31,7 @@ public record ExpiredWal(int number, Instant written, List<Range> ranges) {
             @Nullable Instant until) {
         public Range {
             if (!first.timeline().equals(last.timeline()) || last.compareTo(first) < 0) {
-                throw new IllegalArgumentException("no range of WAL: " + first + " to " + last);
+                throw new IllegalArgumentException("not a range of WAL: " + first + " to " + last);
             }
         }
 

@@ -145,7 +145,7 @@ final class FactsJson {
             throw refused;
         } catch (RuntimeException refused) {
             // A field is missing, or has another type.
-            throw new IllegalArgumentException("no facts of a segment: " + refused.getMessage(), refused);
+            throw new IllegalArgumentException("not the metadata of a segment: " + refused.getMessage(), refused);
         }
     }
 

@@ -79,7 +79,7 @@ final class IndexText {
             throw refused;
         } catch (RuntimeException refused) {
             // A field is missing, or has another type.
-            throw new IllegalArgumentException("no part of an index: " + refused.getMessage(), refused);
+            throw new IllegalArgumentException("not a part of an index: " + refused.getMessage(), refused);
         }
     }
 }

@@ -41,7 +41,7 @@ public final class LogFactsField {
         try {
             return Optional.of(FactsJson.read(log));
         } catch (IllegalArgumentException refused) {
-            throw new IntegrityFailed("facts of a WAL segment: " + refused.getMessage(), refused);
+            throw new IntegrityFailed("metadata of a WAL segment: " + refused.getMessage(), refused);
         }
     }
 }

@@ -16,7 +16,7 @@ public record LogSpan(WalSegmentName first, WalSegmentName last) {
 
     public LogSpan {
         if (!first.timeline().equals(last.timeline()) || last.compareTo(first) < 0) {
-            throw new IllegalArgumentException("no span of segments: " + first + " to " + last);
+            throw new IllegalArgumentException("not a span of segments: " + first + " to " + last);
         }
     }
 

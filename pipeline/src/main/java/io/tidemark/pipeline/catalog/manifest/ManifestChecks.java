@@ -133,7 +133,7 @@ final class ManifestChecks {
         }
         if (!path.isAtTop() && open.stream().noneMatch(path::isDirectlyBelow)) {
             throw new IllegalArgumentException(
-                    "'" + path + "' is in no directory of the manifest, or behind a link that is not made again");
+                    "'" + path + "' is in no directory of the manifest, or is under a link that is not restored");
         }
     }
 

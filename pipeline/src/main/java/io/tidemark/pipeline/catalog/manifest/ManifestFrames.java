@@ -32,7 +32,7 @@ public record ManifestFrames(List<FrameStart> starts) {
         List<FrameStart> starts = new ArrayList<>();
         for (JsonElement row : value.getAsJsonArray()) {
             if (!row.isJsonArray() || row.getAsJsonArray().size() != 2) {
-                throw new IllegalArgumentException("field 'frames': a row is no [offset, path]");
+                throw new IllegalArgumentException("field 'frames': a row is not [offset, path]");
             }
             JsonElement path = row.getAsJsonArray().get(1);
             starts.add(new FrameStart(
@@ -58,7 +58,7 @@ public record ManifestFrames(List<FrameStart> starts) {
         FilePath first = before.firstPath();
         FilePath second = after.firstPath();
         if (after.offset() <= before.offset() || first != null && second != null && first.compareTo(second) >= 0) {
-            throw new IllegalArgumentException("field 'frames': '" + second + "' at " + after.offset() + " behind '"
+            throw new IllegalArgumentException("field 'frames': '" + second + "' at " + after.offset() + " after '"
                     + first + "' at " + before.offset());
         }
     }

@@ -195,7 +195,7 @@ final class ManifestLineReader {
     private static ManifestLine footer(JsonFields fields) {
         String sha256 = fields.text("sha256");
         if (!SHA256.matcher(sha256).matches()) {
-            throw new IllegalArgumentException("field 'sha256' is no SHA-256 in hex");
+            throw new IllegalArgumentException("field 'sha256' is not a SHA-256 in hex");
         }
         return new ManifestLine.Footer(
                 fields.whole("packs", 0, Long.MAX_VALUE),

@@ -33,8 +33,8 @@ final class SqlIdentifiers {
                 return parts;
             }
             if (text.charAt(at) != '.') {
-                throw new IllegalArgumentException("'" + text + "' is not a name: '" + text.charAt(at) + "' behind "
-                        + quote(part.toString()) + "; a name with such characters stands in double quotes");
+                throw new IllegalArgumentException("'" + text + "' is not a name: '" + text.charAt(at) + "' after "
+                        + quote(part.toString()) + "; put a name with such characters in double quotes");
             }
             at++;
         }

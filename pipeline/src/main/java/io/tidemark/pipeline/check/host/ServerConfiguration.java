@@ -110,7 +110,7 @@ public final class ServerConfiguration {
         String name = matcher.group(1).toLowerCase(Locale.ROOT);
         String value = plain(matcher.group(2));
         if (!copied(matcher.group(1)).isEmpty()) {
-            faults.add(new Fault(where, "the name of the setting" + copied(matcher.group(1)), "type the line anew"));
+            faults.add(new Fault(where, "the name of the setting" + copied(matcher.group(1)), "retype the line"));
         } else if (name.equals("include") || name.equals("include_if_exists") || name.equals("include_dir")) {
             include(file.resolveSibling(value).normalize(), name, where);
         } else {

@@ -217,7 +217,7 @@ record TdeFindings(
                     .map(key -> "\"" + key.key() + "\" of " + key.provider())
                     .distinct()
                     .collect(Collectors.joining(", "));
-            findings.add(Finding.ok(NAME, "every principal key can be fetched and opens its files: " + names));
+            findings.add(Finding.ok(NAME, "every principal key can be fetched and decrypts its files: " + names));
         }
         return findings;
     }

@@ -28,6 +28,9 @@ public record ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, 
         implements Probe {
     public static final String NAME = "archiver";
 
+    /** For this long, an archived file proves that archiving works. */
+    public static final Duration LATELY = Duration.ofHours(1);
+
     /** On a busy server, a few files wait for a moment. */
     private static final long MANY_FILES = 8;
 

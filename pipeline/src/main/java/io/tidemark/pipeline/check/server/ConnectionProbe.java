@@ -54,6 +54,6 @@ public record ConnectionProbe(ClusterSettings cluster, Mono<ServerState> server)
         return notLetIn
                 ? setting + ": host=/var/run/postgresql user=tidemark dbname=postgres; the role: "
                         + RoleSql.whole("tidemark", "postgres")
-                : "see to " + setting + ": it says where the server is, as whom to connect, and with which files";
+                : "check " + setting + ": it says where the server is, as whom to connect, and with which files";
     }
 }

@@ -21,7 +21,6 @@ import java.util.Optional;
  * @param age of the file when the server was asked
  */
 record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
-    private static final Duration LATELY = Duration.ofHours(1);
 
     /**
      * Returns empty if nothing was archived recently, or a setting has changed since then.
@@ -37,7 +36,7 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
             return Optional.empty();
         }
         Duration age = Duration.between(time, archiver.now());
-        return age.compareTo(LATELY) > 0
+        return age.compareTo(ArchiverProbe.LATELY) > 0
                 ? Optional.empty()
                 : WalFileName.parse(name)
                         .map(file -> new LastArchived(
@@ -50,7 +49,7 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
             if (awaitOptional(StoredFile.find(opened.store(), system, file).flatMap(opened.objects()::facts))
                     .isPresent()) {
                 weighing.ok(file + ", archived " + WaitingWal.time(age) + " ago, is in " + repository
-                        + " and opens; so no segment was switched");
+                        + " and can be decrypted, so no segment was switched");
             } else {
                 weighing.fail(
                         FailureKind.POSTGRES,

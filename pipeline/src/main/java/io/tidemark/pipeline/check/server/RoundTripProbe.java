@@ -232,8 +232,9 @@ public record RoundTripProbe(
         if (StoredFile.isAsFound(name)) {
             // Another probe reports that the segment must be converted.
             awaitDone(repository.objects().facts(name));
-            report.ok(came
-                    + " and opens; it is still encrypted by pg_tde, so check could not look for its restore point");
+            report.ok(
+                    came
+                            + " and can be read; it is still encrypted by pg_tde, so check could not look for its restore point");
             return;
         }
         ByteSearch search = new ByteSearch(point.name().getBytes(StandardCharsets.US_ASCII));
@@ -242,7 +243,7 @@ public record RoundTripProbe(
                 .file(name, point.size().bytes(), anyFacts -> {})
                 .doOnNext(buffer -> lookInto(search, buffer)));
         if (search.isFound()) {
-            report.ok(came + ", opens, and has our restore point in it");
+            report.ok(came + ", can be decrypted, and has our restore point in it");
         } else {
             report.fail(
                     FailureKind.INTEGRITY,

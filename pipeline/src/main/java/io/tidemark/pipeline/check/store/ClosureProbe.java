@@ -85,7 +85,7 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
             report.warn(
                     checked + ": the first WAL segments of timeline " + id.number() + " of system " + system.system()
                             + " cannot be read, so its gaps are not known",
-                    "tidemark info shows what lies there");
+                    "tidemark info shows what is stored");
         }
         if (timeline.asFound() > 0) {
             report.warn(

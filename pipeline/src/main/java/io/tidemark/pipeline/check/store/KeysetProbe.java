@@ -65,8 +65,8 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
                 report.fail(
                         FailureKind.INTEGRITY,
                         repository + ": " + problem,
-                        "somebody else writes there, or its disk fails; `tidemark keys status` shows every generation. "
-                                + "Archiving goes on under generation " + root.used());
+                        "somebody else writes there, or its disk fails; `tidemark keys status` shows every generation. Archiving"
+                                + " continues under generation " + root.used());
             }
         }
         if (root.remembered() > root.used()) {
@@ -83,10 +83,11 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
         }
         List<Recipient> recipients = root.recipients();
         if (report.isEmpty()) {
-            report.ok(repository + ": generation " + root.used() + ", opened by " + root.openedBy() + "; recipients: "
-                    + recipients.stream()
-                            .map(one -> one.kind().word() + " \"" + one.name() + "\"")
-                            .collect(Collectors.joining(", ")));
+            report.ok(
+                    repository + ": generation " + root.used() + ", decrypted by " + root.openedBy() + "; recipients: "
+                            + recipients.stream()
+                                    .map(one -> one.kind().word() + " \"" + one.name() + "\"")
+                                    .collect(Collectors.joining(", ")));
         }
         if (!recipients.isEmpty() && recipients.stream().noneMatch(one -> one.kind() == RecipientKind.RECOVERY)) {
             report.warn(

@@ -40,7 +40,7 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
                                         look -> report.warn(
                                                 look.repository + " lacks backup " + label
                                                         + ", the newest of its system",
-                                                "was it away during the backup? tidemark backup takes the next one into every repository")));
+                                                "was it unreachable during the backup? tidemark backup takes the next one into every repository")));
         if (report.isEmpty()) {
             report.ok("all " + looks.size() + " repositories have the same newest WAL and backup");
         }
@@ -58,8 +58,8 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
                 look.repository + " has WAL of system " + system + (last == null ? " not at all" : " up to " + last)
                         + ", another repository up to " + newest
                         + (behind < 0 ? "" : " (" + behind + " segments behind)"),
-                "required repositories catch up with the next segment pushed; an optional one that was away keeps the "
-                        + "gap, and a restore takes the other repository");
+                "required repositories catch up with the next segment pushed; an optional one that was unreachable keeps the"
+                        + " gap, and a restore takes the other repository");
     }
 
     private static Map<SystemIdentifier, WalSegmentName> newestWal(List<Look> looks) {

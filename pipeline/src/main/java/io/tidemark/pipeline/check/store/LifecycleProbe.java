@@ -33,7 +33,7 @@ public record LifecycleProbe(CheckedRepository checked) implements Probe {
                     repository.store().lifecycle().filter(rule -> !rule.prefix().startsWith(INDEX)),
                     rule -> warn(report, rule));
             if (report.isEmpty()) {
-                report.ok(checked + ": no lifecycle rule deletes or archives what lies there");
+                report.ok(checked + ": no lifecycle rule deletes or archives its objects");
             }
         } catch (StoreException unknown) {
             report.skip(

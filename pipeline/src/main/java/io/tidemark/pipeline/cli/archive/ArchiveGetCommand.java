@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
 @Command(
         name = "archive-get",
         header = "Fetches one WAL file: the restore_command.",
-        description = "Fetches one file out of the nearest repository that has it; PostgreSQL's restore_command.",
+        description = "Fetches one file from the nearest repository that has it; PostgreSQL's restore_command.",
         footer = {"restore_command = 'tidemark archive-get %%f %%p'"})
 public final class ArchiveGetCommand implements Verb {
     @Parameters(index = "0", paramLabel = "%f", description = "The file's name, as PostgreSQL gives it.")
@@ -55,7 +55,8 @@ public final class ArchiveGetCommand implements Verb {
     @Option(
             names = "--through",
             paramLabel = "SEGMENT",
-            description = "Nothing up to this segment is ever absent. Written by restore.")
+            description =
+                    "Treat a missing segment up to this one as an error, not as the end of the archive. Written by restore.")
     @Nullable
     String through;
 
@@ -76,7 +77,7 @@ public final class ArchiveGetCommand implements Verb {
     @Option(
             names = "--branch",
             paramLabel = "FILE",
-            description = "Says which of several contents a file has for this server. Written by restore.")
+            description = "Which branch of conflicting WAL this server follows. Written by restore.")
     @Nullable
     String branch;
 

@@ -41,17 +41,17 @@ import picocli.CommandLine.Option;
         description =
                 "Takes a base backup of the running server into every repository, or of a stopped data directory.",
         footer = {
-            "tidemark backup                   of the server that cluster.<name>.connection leads to",
+            "tidemark backup                   backs up the server in cluster.<name>.connection",
             "tidemark backup --checkpoint fast --max-rate 50MiB",
-            "tidemark backup --from-directory /var/lib/postgresql/17/main    of a stopped one",
-            "tidemark backup --dry-run         says what it would take, and whether it may",
+            "tidemark backup --from-directory /var/lib/postgresql/17/main    a stopped server",
+            "tidemark backup --dry-run         shows the plan, and checks the privileges",
         })
 public final class BackupCommand implements Verb {
     @Option(
             names = "--from-directory",
             paramLabel = "DIR",
             description =
-                    "A data directory instead of a connection. Its server has to be stopped, and to stay so until the end.")
+                    "Back up this data directory instead of a running server. Its server must stay stopped until the backup ends.")
     @Nullable
     Path directory;
 
@@ -88,7 +88,7 @@ public final class BackupCommand implements Verb {
 
     @Option(
             names = "--hold",
-            description = "Keep this backup for ever, whatever the policy says; `tidemark expire --release` ends it.")
+            description = "Keep this backup regardless of the retention policy, until `tidemark expire --release`.")
     boolean hold;
 
     @Option(
@@ -97,10 +97,10 @@ public final class BackupCommand implements Verb {
                     "Begin even if another host is marked as taking a backup of this cluster. Only for a host that is gone.")
     boolean force;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
-    @Option(names = "--dry-run", description = "Say what would be backed up, and write nothing.")
+    @Option(names = "--dry-run", description = "Show what would be backed up, and write nothing.")
     boolean dryRun;
 
     @Override
@@ -139,14 +139,14 @@ public final class BackupCommand implements Verb {
                         context,
                         BackupJson.of(plan, names),
                         BackupReport.text(plan, names),
-                        context.console().out());
+                        context.console().text());
             } else {
                 BackupPlan plan = backup.plan(source);
                 report(
                         context,
                         BackupJson.of(plan, names),
                         BackupReport.text(plan, names),
-                        context.console().out());
+                        context.console().text());
             }
             return ExitCode.DONE;
         }

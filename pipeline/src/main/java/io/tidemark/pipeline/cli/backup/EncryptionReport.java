@@ -20,7 +20,7 @@ final class EncryptionReport {
         List<String> lines = new ArrayList<>();
         if (!encryption.captures().isEmpty()) {
             lines.add(
-                    "  pg_tde        encrypts this cluster; its relations would be decrypted, and sealed with the repository's keys");
+                    "  pg_tde        encrypts this cluster; its relations would be decrypted, and encrypted with the repository's keys");
             keys(encryption, lines);
         }
         return lines;
@@ -30,7 +30,7 @@ final class EncryptionReport {
         List<String> lines = new ArrayList<>();
         if (!encryption.captures().isEmpty()) {
             lines.add("  pg_tde        " + encryption.opened()
-                    + " relations decrypted, and sealed with the repository's keys");
+                    + " relations decrypted, and encrypted with the repository's keys");
             keys(encryption, lines);
             plain(encryption.plain(), lines);
         }

@@ -35,12 +35,12 @@ import reactor.core.publisher.Mono;
         name = "check",
         header = "Checks the server, the keys, the stores and archiving.",
         description =
-                "Looks at everything that archiving, backup and restore need: database, role, settings, keys, stores (with a "
-                        + "real put), the round trip of a real WAL segment, clocks, space. It prints each problem with what to do; "
-                        + "the worst one is the exit code. Warnings do not change it.",
+                "Checks everything that archiving, backup and restore need: the server, its role and settings, keys, clocks"
+                        + " and disk space. It writes a test object to each repository, and follows a real WAL segment into the archive."
+                        + " It prints each problem with what to do; the worst one decides the exit code. Warnings do not change it.",
         footer = {
             "tidemark check",
-            "tidemark check --dry-run             says what would be tried, switches and writes nothing",
+            "tidemark check --dry-run             shows what would be tested, and changes nothing",
             "tidemark check --nagios --timeout 30s"
         })
 public final class CheckCommand implements Verb {
@@ -50,10 +50,10 @@ public final class CheckCommand implements Verb {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "60s",
-            description = "The deadline for everything together, as 60s or 5m; 60s if left out.")
+            description = "The time limit for all checks together, such as 60s or 5m. Default: 60s.")
     String timeout = "60s";
 
-    @Option(names = "--dry-run", description = "Say what would be tried: no segment switch, no put.")
+    @Option(names = "--dry-run", description = "Show what would be tested; switch no WAL segment and write nothing.")
     boolean dryRun;
 
     @Option(
@@ -61,10 +61,10 @@ public final class CheckCommand implements Verb {
             description = "Print a line for each check, also for those that have passed or were skipped.")
     boolean verbose;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
-    @Option(names = "--nagios", description = "One line, and the exit codes 0 to 3 as Nagios reads them.")
+    @Option(names = "--nagios", description = "Print one line, and exit with 0 to 3, as a Nagios plugin does.")
     boolean nagios;
 
     @Override
@@ -78,7 +78,7 @@ public final class CheckCommand implements Verb {
             throw new UsageError("--json and --nagios: one of the two");
         }
         try {
-            return told(context, check(context, time(timeout), finding -> true, this::isPrinted));
+            return told(context, check(context, finding -> false));
         } catch (RuntimeException failure) {
             // Nagios shows only standard output, so the failure is printed there too.
             if (nagios) {
@@ -89,22 +89,16 @@ public final class CheckCommand implements Verb {
     }
 
     private boolean isPrinted(Finding finding) {
-        return !json && !nagios && (verbose || dryRun || weight(finding.verdict()) == Weight.NEEDS_A_PERSON);
+        return !json && !nagios && (verbose || dryRun || needsAPerson(finding));
     }
 
     /** Runs the check as a step of another command. It prints only what needs a person, and passes over findings that this command expects. */
     public ExitCode runBriefly(CommandContext context, Predicate<Finding> isExpected) {
-        return told(
-                context,
-                check(
-                        context,
-                        time(timeout),
-                        isExpected.negate(),
-                        finding -> weight(finding.verdict()) == Weight.NEEDS_A_PERSON));
+        return told(context, check(context, isExpected));
     }
 
-    private CheckReport check(
-            CommandContext context, Duration deadline, Predicate<Finding> counts, Predicate<Finding> isPrinted) {
+    private CheckReport check(CommandContext context, Predicate<Finding> isExpected) {
+        Duration deadline = time(timeout);
         ClusterSettings cluster = context.cluster();
         ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
@@ -120,12 +114,13 @@ public final class CheckCommand implements Verb {
                                 context.installation().libraries().resolve("tidemark-client"),
                                 status),
                         finding -> {
-                            if (!counts.test(finding)) {
+                            if (isExpected.test(finding)) {
                                 return;
                             }
                             findings.add(finding);
-                            if (isPrinted.test(finding)) {
-                                PrintStream lines = lines(context, weight(finding.verdict()));
+                            if (isPrinted(finding)) {
+                                PrintStream lines =
+                                        lines(context, needsAPerson(finding) ? Weight.NEEDS_A_PERSON : Weight.GOOD);
                                 CheckReport.lines(finding, context.console().reportIsColoured())
                                         .forEach(lines::println);
                             }
@@ -163,11 +158,11 @@ public final class CheckCommand implements Verb {
     }
 
     private PrintStream lines(CommandContext context, Weight weight) {
-        return dryRun ? context.console().out() : context.console().report(weight);
+        return dryRun ? context.console().text() : context.console().report(weight);
     }
 
-    private static Weight weight(Verdict verdict) {
-        return (verdict == Verdict.WARN || verdict == Verdict.FAIL) ? Weight.NEEDS_A_PERSON : Weight.GOOD;
+    private static boolean needsAPerson(Finding finding) {
+        return finding.verdict() == Verdict.WARN || finding.verdict() == Verdict.FAIL;
     }
 
     /** Returns the archive_command that leads to the configuration of a context. */

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "config",
         header = "Shows the configuration, or makes one from a template or another tool.",
-        description = "The configuration in force, its reference, a file to start from, and one from another tool.",
+        description =
+                "Shows the effective configuration, the reference of settings or a template, or imports another tool's configuration.",
         subcommands = {
             ConfigCommand.Show.class,
             ConfigCommand.Reference.class,
@@ -32,13 +33,13 @@ public final class ConfigCommand {
      */
     @Command(
             name = "show",
-            description = "Prints the configuration in force.",
+            description = "Prints the effective configuration.",
             footer = {"tidemark config show --origin    with file and line, variable, option or default"})
     static final class Show implements Verb {
-        @Option(names = "--origin", description = "With where each value comes from.")
+        @Option(names = "--origin", description = "Also show where each value comes from.")
         boolean origin;
 
-        @Option(names = "--json", description = "One JSON object.")
+        @Option(names = "--json", description = "Print one JSON object.")
         boolean json;
 
         @Override

@@ -24,15 +24,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "daemon",
         header = "Serves archive-push and archive-get, and runs the schedules.",
-        description = "Stays, and answers archive-push and archive-get in milliseconds, for all clusters of this user. "
-                + "Without it each segment starts a process. Commands start one in the background by themselves; "
-                + "as a service it is always there.",
+        description =
+                "Keeps running, and answers archive-push and archive-get in milliseconds, for all clusters of this user."
+                        + " Without it each segment starts a process. Commands start one in the background by themselves; as a service"
+                        + " it is always there.",
         footer = {"tidemark daemon", "tidemark daemon status", "tidemark daemon stop"},
         subcommands = {DaemonStatusCommand.class, DaemonStopCommand.class})
 public final class DaemonCommand implements Verb {
     @Option(
             names = "--background",
-            description = "End after some idle time, give way to the service, open no port. Commands start it so.")
+            description =
+                    "Exit when idle or when the service starts, and open no port. Commands start the daemon with this option.")
     boolean background;
 
     @Override

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "How the daemon of this user is: what waits, how fast it goes, what went wrong last, how long pg_wal"
-                        + " will last. Exit 0 also where none runs, 10 where one runs and does not answer.",
+                "Shows the state of this user's daemon: waiting WAL, throughput, the last errors, and when pg_wal would be"
+                        + " full. Exits with 0 even if no daemon runs, and with 10 if one runs but does not answer.",
         footer = {"tidemark daemon status", "tidemark daemon status --json"})
 final class DaemonStatusCommand implements Verb {
     @Option(names = "--json", description = "One JSON object; \"running\" says whether there is a daemon.")

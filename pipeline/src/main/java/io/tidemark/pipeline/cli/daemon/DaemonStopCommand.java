@@ -12,8 +12,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "stop",
         description =
-                "Ends the daemon of this user, and waits until it has ended. Nothing is lost: commands do their work"
-                        + " themselves, and start another one in the background unless daemon.start is never.",
+                "Stops this user's daemon, and waits until it has exited. Nothing is lost: commands do their work themselves,"
+                        + " and start another one in the background unless daemon.start is never.",
         footer = "tidemark daemon stop")
 final class DaemonStopCommand implements Verb {
     @Override

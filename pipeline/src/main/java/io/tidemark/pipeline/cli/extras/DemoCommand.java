@@ -27,8 +27,7 @@ public final class DemoCommand implements Verb {
     @Option(
             names = "--tde",
             description =
-                    "The same with a cluster whose tables and WAL are encrypted in pg_tde's format, restored under another "
-                            + "principal key.")
+                    "Use a cluster whose tables and WAL are encrypted in pg_tde's format, restored under another principal key.")
     boolean tde;
 
     @Override

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,8 +28,8 @@ import picocli.CommandLine.Parameters;
         name = "info",
         header = "Shows the recovery window, the backups and any problems.",
         description =
-                "What the repositories contain: keyset, systems, timelines with their gaps, backups, the moments to which a"
-                        + " restore can go, restore points, and problems. With a label, one backup.",
+                "Shows the status, the recovery window, sizes, restore points and backups of each repository. It warns if no"
+                        + " WAL was archived for an hour, or if a backup is overdue. With a label, it shows one backup.",
         footer = {"tidemark info", "tidemark info --json", "tidemark info 20261122T150000Z-0a1b2c"})
 public final class InfoCommand implements Verb {
     @Parameters(index = "0", arity = "0..1", paramLabel = "BACKUP", description = "The label of one backup.")
@@ -44,37 +45,35 @@ public final class InfoCommand implements Verb {
     @Option(
             names = "--verbose",
             description =
-                    "Also show keyset, systems, timelines and segments. They are always shown if there is a problem.")
+                    "Also show keyset, systems, timelines and segments. They are always shown if the repository has a fault.")
     boolean verbose;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
     public ExitCode run(CommandContext context) {
         InfoOperation operation = new InfoOperation(
                 context, context.cluster(), context.configuration().repositories(asOf.apply(context, chosen)));
-        PrintStream out = context.console().out();
+        PrintStream out = json ? context.console().out() : context.console().text();
         if (label != null) {
             if (!BackupLabel.isValid(label)) {
-                throw new UsageError("no backup label: \"" + Printable.of(label) + "\"", "`tidemark info` lists them");
+                throw new UsageError(
+                        "not a backup label: \"" + Printable.of(label) + "\"", "`tidemark info` lists them");
             }
             operation.backup(new BackupLabel(label), backup -> print(out, backup));
             return ExitCode.DONE;
         }
         List<Answer<Contents>> answers =
                 operation.contents(json ? InfoOperation.Keys.AUDITED : InfoOperation.Keys.LEFT_OUT);
-        InfoText text = new InfoText(operation.cluster().name(), answers);
+        InfoText text = new InfoText(answers);
         if (json) {
             answers.forEach(answer -> out.println(Json.of(InfoReport.of(answer, text.lags(answer)))));
         } else {
-            boolean isLong = verbose
-                    || answers.stream().anyMatch(answer -> !text.lags(answer).isEmpty());
-            InfoOverview.lines(
-                            operation.cluster().name(), answers, context.clock().instant())
-                    .filter(overview -> !isLong)
-                    .orElseGet(text::lines)
-                    .forEach(out::println);
+            Instant now = context.asOf().orElseGet(context.clock()::instant);
+            InfoHealth health = new InfoHealth(operation.cluster(), answers, text::lags, now);
+            health.lines().forEach(out::println);
+            (verbose || health.needsDetails() ? text.lines() : InfoOverview.lines(answers)).forEach(out::println);
         }
         return exitCode(answers);
     }

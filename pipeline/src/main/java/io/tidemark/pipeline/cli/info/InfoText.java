@@ -36,16 +36,15 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the report of {@code info} as text. It also compares the repositories with each other. */
+/** Writes the long form of {@code info}, which follows its status. It also compares the repositories with each other. */
 final class InfoText {
     private static final int MOST_DAMAGE = 10;
 
-    private final String cluster;
     private final List<Answer<Contents>> looks;
     private final TreeMap<SystemIdentifier, WalSegmentName> newest = new TreeMap<>();
 
-    InfoText(String cluster, List<Answer<Contents>> looks) {
-        this.cluster = cluster;
+    InfoText(List<Answer<Contents>> looks) {
+
         this.looks = looks;
         for (Answer<Contents> look : looks) {
             systems(look)
@@ -87,12 +86,12 @@ final class InfoText {
         WalSegmentSize size = here.segmentSize();
         return size == null || segments < 0
                 ? ""
-                : ": " + segments + " segments (" + Amounts.size(segments * size.bytes()) + ") behind";
+                : ": " + segments(segments) + " (" + Amounts.size(segments * size.bytes()) + ") behind";
     }
 
     List<String> lines() {
         List<String> lines = new ArrayList<>();
-        lines.add("cluster " + cluster);
+
         for (Answer<Contents> look : looks) {
             lines.add("");
             lines.add("repository \"" + look.repository().name() + "\"  " + Printable.of(look.location()) + "  "
@@ -151,7 +150,8 @@ final class InfoText {
                 .forEach(backup -> lines.add("    backup    " + text(backup)
                         + (system.damage().affects(backup.label()) ? ", DAMAGED" : "")));
         if (system.rivals() > 0) {
-            lines.add("    conflict  " + system.rivals() + " WAL files came with other content than the stored ones");
+            lines.add("    conflict  " + system.rivals()
+                    + " WAL files arrived with different content than the stored ones");
         }
         system.rivalWal().forEach(rivals -> {
             lines.add("      timeline  " + rivals.timeline() + " was written twice, from " + rivals.from() + " on");
@@ -204,11 +204,11 @@ final class InfoText {
     private static String period(@Nullable Instant from, @Nullable Instant until) {
         return from == null
                 ? "none: there is no backup from which it could begin"
-                : "to any moment from " + from + " to " + until;
+                : "to any point in time from " + from + " to " + until;
     }
 
     private static String side(RivalWal.Side side) {
-        return side.segments() + " segments"
+        return segments(side.segments())
                 + (side.last() == null ? "" : " to " + side.last())
                 + (side.node() == null ? "" : ", node " + Printable.of(side.node()))
                 + (side.archived() == null ? "" : ", archived from " + UtcTime.format(side.archived()))
@@ -217,10 +217,10 @@ final class InfoText {
 
     private static void add(List<String> lines, Timeline timeline) {
         String range = timeline.first() == null ? "no segments" : timeline.first() + " to " + timeline.last();
-        lines.add("    timeline  " + timeline.timeline() + "  " + range + ", " + timeline.segments() + " segments, "
+        lines.add("    timeline  " + timeline.timeline() + "  " + range + ", " + segments(timeline.segments()) + ", "
                 + Amounts.size(timeline.storedBytes()) + (timeline.history() ? ", history" : ""));
         for (Gap gap : timeline.gaps()) {
-            lines.add("      gap     " + gap.first() + " to " + gap.last() + ", " + gap.segments() + " segments");
+            lines.add("      gap     " + gap.first() + " to " + gap.last() + ", " + segments(gap.segments()));
         }
         if (timeline.missing()
                 > timeline.gaps().stream().mapToLong(Gap::segments).sum()) {
@@ -231,8 +231,12 @@ final class InfoText {
             lines.add("      gap     not known: the segment size could not be read");
         }
         count(lines, timeline.partials(), "partial segments");
-        count(lines, timeline.asFound(), "segments as found, under pg_tde's encryption");
-        count(lines, timeline.again(), "second objects: their own names are held by foreign ones");
+        count(lines, timeline.asFound(), "segments still encrypted by pg_tde");
+        count(lines, timeline.again(), "files stored under a second name, because the first holds a corrupt object");
+    }
+
+    private static String segments(long number) {
+        return number + (number == 1 ? " segment" : " segments");
     }
 
     private static void count(List<String> lines, long number, String what) {

@@ -38,20 +38,20 @@ import reactor.core.publisher.Mono;
         name = "timeline",
         header = "Shows what can be recovered, timeline by timeline.",
         description =
-                "What can be recovered, timeline by timeline: the moments, gaps, backups, restore points, promotions and key "
-                        + "rotations. No server is needed.",
+                "Shows each timeline with its recovery window, gaps, backups, restore points, promotions and key rotations. No"
+                        + " server is needed.",
         footer = {
             "tidemark timeline",
             "tidemark timeline --html shop.html      one file with a picture, for a browser or a mail",
             "tidemark timeline --json",
-            "tidemark timeline --abandon 2           timeline 2 was a trial: restores pass it over",
+            "tidemark timeline --abandon 2           timeline 2 was a trial: restores ignore it",
             "tidemark timeline --abandon 2 --undo    takes that back"
         })
 public final class TimelineCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Option(
@@ -59,7 +59,7 @@ public final class TimelineCommand implements Verb {
             arity = "0..1",
             fallbackValue = "-",
             paramLabel = "FILE",
-            description = "One HTML page that needs no other file, with a picture; without a FILE on standard output.")
+            description = "Write a self-contained HTML page with a picture, to FILE or to standard output.")
     @Nullable
     String html;
 
@@ -67,17 +67,18 @@ public final class TimelineCommand implements Verb {
             names = "--abandon",
             paramLabel = "N",
             description =
-                    "Record in the repositories that this timeline is not production. Restores pass it over; nothing is deleted.")
+                    "Record in the repositories that this timeline is not production. Restores ignore it; nothing is deleted.")
     @Nullable
     String abandon;
 
-    @Option(names = "--undo", description = "With --abandon: take that back.")
+    @Option(names = "--undo", description = "With --abandon: use the timeline again.")
     boolean undo;
 
     @Option(
             names = "--system-identifier",
             paramLabel = "ID",
-            description = "With --abandon: which system, where a repository has several (after a major upgrade).")
+            description =
+                    "With --abandon: which system identifier, if a repository has several (after a major upgrade).")
     @Nullable
     String system;
 
@@ -141,7 +142,7 @@ public final class TimelineCommand implements Verb {
             context.console()
                     .report(Console.Weight.GOOD)
                     .println("timeline " + timeline.number() + " in repository \"" + repository
-                            + (undo ? "\" is not abandoned" : "\" is abandoned: restores pass it over"));
+                            + (undo ? "\" is not abandoned" : "\" is abandoned: restores ignore it"));
         }
     }
 

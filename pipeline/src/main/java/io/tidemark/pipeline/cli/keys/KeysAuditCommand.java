@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "audit",
         description =
-                "Which of pg_tde's principal keys the backups and the WAL in the repositories depend on. With a key, what"
-                        + " could not be restored as usual without it, in all configured clusters: exit code 0 if nothing here"
-                        + " needs the key, 8 if something does. No key server is asked, and nothing is changed.",
+                "Shows which of pg_tde's principal keys the backups and the WAL in the repositories depend on. With a key, it"
+                        + " shows what could not be restored as usual without it, in all configured clusters: exit code 0 if nothing"
+                        + " here needs the key, 8 if something does. No key server is asked, and nothing is changed.",
         footer = {
             "tidemark keys audit",
             "tidemark keys audit kms_provider:tde-2025 && echo may go",
@@ -43,7 +43,7 @@ final class KeysAuditCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
@@ -59,7 +59,7 @@ final class KeysAuditCommand implements Verb {
         if (json) {
             looks.forEach(look -> context.console().out().println(Json.of(AuditReport.of(look, name))));
         } else {
-            new KeysAuditText(looks, name).lines().forEach(context.console().out()::println);
+            new KeysAuditText(looks, name).lines().forEach(context.console().text()::println);
         }
         return code(looks, name);
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the report of {@code keys audit} as text. */
 public final class KeysAuditText {
     private static final String NEVERTHELESS =
-            "but do not destroy one without need: servers, standbys, and restores with the origin's own keys ask for it";
+            "but do not destroy one unless you must: servers, standbys, and restores with the origin's own keys ask for it";
 
     private static final String ERASURE =
             "to make a repository unreadable, destroy every key that `tidemark keys status` lists for it, and its recovery key";
@@ -74,7 +74,7 @@ public final class KeysAuditText {
         List<AuditedSystem> systems =
                 looks.stream().flatMap(look -> look.systems().stream()).toList();
         if (systems.stream().anyMatch(AuditedSystem::needsPrincipalKeys)) {
-            return "destroying a principal key does NOT make backups unreadable, except for what is still encrypted by pg_tde (as found);"
+            return "destroying a principal key does NOT make backups unreadable, except for what is still encrypted by pg_tde;"
                     + " but an ordinary restore fails if it NEEDS the key";
         }
         if (looks.stream().anyMatch(look -> look.failure() != null)
@@ -115,7 +115,7 @@ public final class KeysAuditText {
                 .filter(capture -> capture.problem() == null && !capture.keepsKeys())
                 .count();
         return captures.size() + " of node " + node + ", "
-                + (damaged == 0 ? "all were read and open" : damaged + " DO NOT OPEN")
+                + (damaged == 0 ? "all were read and open" : damaged + " CANNOT BE DECRYPTED")
                 + (without == 0 ? ", internal keys kept" : ", " + without + " without all internal keys");
     }
 
@@ -140,7 +140,7 @@ public final class KeysAuditText {
         }
         system.during(backup).forEach(change -> lines.add("meanwhile   " + text(change)));
         if (backup.asFound() > 0) {
-            lines.add("as found    " + backup.asFound() + " files, under pg_tde's encryption");
+            lines.add("encrypted   " + backup.asFound() + " files are stored still encrypted by pg_tde");
         }
         return lines;
     }
@@ -160,9 +160,9 @@ public final class KeysAuditText {
         return range(stretch)
                 + switch (stretch.reading()) {
                     case PLAIN -> ": needs no principal key";
-                    case KEPT_KEYS -> ": as found, needs no principal key";
-                    case PRINCIPAL_KEY -> ": as found, " + needs(stretch.keys());
-                    case UNKNOWN -> ": as found, NOT KNOWN which key it needs";
+                    case KEPT_KEYS -> ": still encrypted, needs no principal key";
+                    case PRINCIPAL_KEY -> ": still encrypted, " + needs(stretch.keys());
+                    case UNKNOWN -> ": still encrypted, NOT KNOWN which key it needs";
                 };
     }
 
@@ -187,7 +187,7 @@ public final class KeysAuditText {
                 .wal()
                 .forEach(stretch -> lines.add("    DIES      WAL " + range(stretch)
                         + (stretch.keys().size() > 1 ? ", unless another of its keys is still there" : "")
-                        + "; `tidemark wal convert` opens it for good"));
+                        + "; `tidemark wal convert` ends this dependency"));
         destruction
                 .servers()
                 .forEach(server -> lines.add("    IN USE    by node " + server.node() + " for "
@@ -213,7 +213,7 @@ public final class KeysAuditText {
         String quoted = "\"" + Printable.of(key.text()) + "\"";
         return switch (KeysAuditCommand.code(looks, key)) {
             case DONE ->
-                "nothing here stands against destroying " + quoted
+                "nothing here prevents destroying " + quoted
                         + ", once every standby has replayed the last change of keys";
             case REFUSED -> "do NOT destroy " + quoted + ": it is needed, see above";
             case USAGE -> "nothing here names a principal key " + quoted + "; `tidemark keys audit` lists them";

@@ -11,8 +11,8 @@ import picocli.CommandLine.Command;
         name = "keys",
         header = "Shows and rotates repository keys, and makes a recovery key.",
         description =
-                "The sealing keyset of a cluster: who can open it, a new key, old generations, the recovery key. And which of "
-                        + "pg_tde's keys are still needed.",
+                "Manages the keys that encrypt a cluster's repositories: recipients, rotation, old generations and the"
+                        + " recovery key. Also shows which of pg_tde's keys are still needed.",
         subcommands = {
             KeysStatusCommand.class,
             KeysRotateCommand.class,

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "prune",
         description =
-                "Deletes old keyset generations, if all repositories have the current one. It removes no key from the"
-                        + " keyset, and seals no object again.",
+                "Deletes old keyset generations, if all repositories have the current one. It removes no key from the keyset,"
+                        + " and re-encrypts nothing.",
         footer = {"tidemark keys prune --dry-run", "tidemark keys prune --yes"})
 final class KeysPruneCommand implements Verb {
     @Option(names = "--yes", description = "Delete what the plan says.")
@@ -27,7 +27,7 @@ final class KeysPruneCommand implements Verb {
     @Option(names = "--dry-run", description = "Print the plan and delete nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override
@@ -47,7 +47,7 @@ final class KeysPruneCommand implements Verb {
                     pruned);
         }
         if (!yes && !dryRun && !pruned.deletions().isEmpty()) {
-            throw new UsageError("nothing was deleted: keys prune asks first", "say --yes to delete what is listed");
+            throw new UsageError("nothing was deleted: keys prune asks first", "add --yes to delete what is listed");
         }
         return ExitCode.DONE;
     }
@@ -64,7 +64,7 @@ final class KeysPruneCommand implements Verb {
         out.println("kept generation " + pruned.kept());
         out.println(
                 "recipients that only the old generations had can no longer open the keyset, but still everything that they");
-        out.println("have copied: no key was removed from the keyset, and no object was sealed again");
+        out.println("have copied: no key was removed from the keyset, and nothing was re-encrypted");
     }
 
     private record Result(boolean deleted, @Json.Inline KeysetPruning.Pruned pruned) {}

@@ -28,22 +28,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recipients",
         description =
-                "Who can open the keyset of each repository, generation by generation, and whether keys.recipients names the "
-                        + "same. To change it: edit keys.recipients, then run this with --apply.",
+                "Shows which keys can decrypt each generation of each repository's keyset, and whether keys.recipients names"
+                        + " the same keys. To change it: edit keys.recipients, then run this with --apply.",
         footer = {"tidemark keys recipients --json", "tidemark keys recipients --apply"})
 final class KeysRecipientsCommand implements Verb {
     @Option(
             names = "--apply",
             description =
-                    "Make a new generation with the same keys, which only the recipients in keys.recipients can open.")
+                    "Make a new generation with the same keys, which only the recipients in keys.recipients can decrypt.")
     boolean apply;
 
     @Option(
             names = "--without-recovery-key",
-            description = "With --apply: go on although the new generation has no recovery key and the last one had.")
+            description = "With --apply: continue even if the new generation loses its recovery key.")
     boolean withoutRecoveryKey;
 
-    @Option(names = "--json", description = "One JSON object a repository and line; with --apply one for all.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository; with --apply, one for all.")
     boolean json;
 
     @Override
@@ -63,7 +63,7 @@ final class KeysRecipientsCommand implements Verb {
             if (json) {
                 context.console().out().println(Json.of(result(root, standings)));
             } else {
-                print(context.console().out(), root, standings);
+                print(context.console().text(), root, standings);
             }
             failures.add(root.failure());
             standings.forEach(standing -> failures.add(standing.failure()));
@@ -90,7 +90,7 @@ final class KeysRecipientsCommand implements Verb {
                         + (counts ? ", which counts" : ", until `tidemark keys prune` deletes it"));
                 generation
                         .recipients()
-                        .forEach(recipient -> out.println("    opened by " + RecoverySheet.describe(recipient)));
+                        .forEach(recipient -> out.println("    recipient " + RecoverySheet.describe(recipient)));
             }
         }
         for (RecipientStanding standing : standings) {
@@ -102,12 +102,12 @@ final class KeysRecipientsCommand implements Verb {
         RecipientChoice.Standing found = standing.standing();
         Throwable failure = standing.failure();
         if (found == null) {
-            return "cannot be had" + (failure == null ? "" : ": " + Printable.of(ErrorText.inOneLine(failure)));
+            return "is not available" + (failure == null ? "" : ": " + Printable.of(ErrorText.inOneLine(failure)));
         }
         return switch (found) {
-            case RECIPIENT -> "can open it";
-            case OTHER_KEY -> "CANNOT open it: its recipient of that name has another key";
-            case ABSENT -> "CANNOT open it: `tidemark keys recipients --apply` adds it";
+            case RECIPIENT -> "can decrypt it";
+            case OTHER_KEY -> "CANNOT decrypt it: its recipient of that name has another key";
+            case ABSENT -> "CANNOT decrypt it: `tidemark keys recipients --apply` adds it";
         };
     }
 

@@ -22,26 +22,29 @@ import reactor.core.publisher.Mono;
 /** The command {@code keys recovery-key}: makes a pair of keys whose private half is kept in a safe. */
 @Command(
         name = "recovery-key",
-        description =
-                "Makes a recovery key: FILE, the private half for your safe, and FILE.pub, the public half for the "
-                        + "configuration. Overwrites nothing.",
+        description = "Makes a recovery key: FILE, the private key for your safe, and FILE.pub, the public key for the"
+                + " configuration. Overwrites nothing.",
         footer = {
             "tidemark keys recovery-key --out /root/recovery.pem",
             "tidemark keys recovery-key --out /root/recovery.pem --passphrase file:/root/passphrase"
         })
 final class KeysRecoveryKeyCommand implements Verb {
-    @Option(names = "--out", required = true, paramLabel = "FILE", description = "Where the private half goes, PEM.")
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "The file for the private key, in PEM format.")
     @Nullable
     Path out;
 
     @Option(
             names = "--passphrase",
             paramLabel = "REF",
-            description = "Encrypt the private half; file:PATH or env:NAME says where the passphrase is.")
+            description = "Encrypt the private key; file:PATH or env:NAME says where the passphrase is.")
     @Nullable
     String passphrase;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override
@@ -89,7 +92,7 @@ final class KeysRecoveryKeyCommand implements Verb {
         }
         console.println("recovery key " + made.publicKey().id());
         console.println("private half  " + Printable.of(made.privateFile().toString())
-                + "  (move it to a safe: it opens everything)");
+                + "  (move it to a safe: it decrypts everything)");
         console.println("public half   " + Printable.of(made.publicFile().toString())
                 + "  (keys.recipients: - { recovery: FILE })");
         console.print(made.publicKey().toPem());

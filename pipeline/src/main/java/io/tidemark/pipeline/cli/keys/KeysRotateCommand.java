@@ -12,13 +12,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rotate",
         description =
-                "Gives the cluster a new sealing key, encrypted to the recipients that are configured now. Old keys stay: "
-                        + "they open what they sealed.",
+                "Creates a new encryption key for the cluster's repositories, and encrypts it for the configured recipients."
+                        + " Old keys are kept, because older backups and WAL need them.",
         footer = "tidemark keys rotate --cluster prod")
 final class KeysRotateCommand implements Verb {
     @Option(
             names = "--without-recovery-key",
-            description = "Go on although the new generation has no recovery key and the last one had.")
+            description = "Continue even if the new generation loses its recovery key.")
     boolean withoutRecoveryKey;
 
     @Option(
@@ -26,7 +26,7 @@ final class KeysRotateCommand implements Verb {
             description = "Create the keys that keys.recipients names and that their servers do not have yet.")
     boolean createKeys;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override

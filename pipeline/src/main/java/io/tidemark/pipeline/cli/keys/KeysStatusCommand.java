@@ -24,11 +24,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "The keyset generations of each repository: which one is used, who can open it, and which ones cannot be"
-                        + " used and why.",
+                "Shows the keyset generations of each repository: which one is used, which keys can decrypt it, and which ones"
+                        + " cannot be used and why.",
         footer = "tidemark keys status --json")
 public final class KeysStatusCommand implements Verb {
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
@@ -80,7 +80,7 @@ public final class KeysStatusCommand implements Verb {
             out.println("  root        " + root.root());
         }
         if (root.used() > 0) {
-            out.println("  used        generation " + root.used() + ", opened by " + root.openedBy());
+            out.println("  used        generation " + root.used() + ", decrypted by " + root.openedBy());
         }
         for (GenerationStatus status : root.generations()) {
             out.println("  generation  " + status.number() + "  " + text(status));
@@ -88,7 +88,7 @@ public final class KeysStatusCommand implements Verb {
             if (generation != null && status.number() == root.used()) {
                 generation
                         .recipients()
-                        .forEach(recipient -> out.println("    opened by " + RecoverySheet.describe(recipient)));
+                        .forEach(recipient -> out.println("    recipient " + RecoverySheet.describe(recipient)));
             }
         }
         Throwable failure = root.failure();

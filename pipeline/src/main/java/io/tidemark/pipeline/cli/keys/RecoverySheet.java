@@ -40,7 +40,7 @@ public final class RecoverySheet {
             lines.add("repository    " + made.name() + "  " + Printable.of(made.location()) + "  ("
                     + made.outcome().name().toLowerCase(Locale.ROOT) + ")");
         }
-        report.recipients().forEach(recipient -> lines.add("opened by     " + describe(recipient)));
+        report.recipients().forEach(recipient -> lines.add("recipient     " + describe(recipient)));
         lines.add("");
         Optional<RecoveryRecipient> recovery = report.recipients().stream()
                 .filter(RecoveryRecipient.class::isInstance)

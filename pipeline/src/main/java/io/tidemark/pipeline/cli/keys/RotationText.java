@@ -26,29 +26,29 @@ final class RotationText {
         switch (report.outcome()) {
             case ROTATED ->
                 out.println("keyset generation " + report.generation() + " made: " + report.keys()
-                        + " keys, the newest seals from now on");
+                        + " keys, the newest encrypts from now on");
             case READDRESSED ->
                 out.println("keyset generation " + report.generation() + " made with the same " + report.keys()
-                        + " keys, for those who are configured now");
+                        + " keys, for the configured recipients");
             case UNCHANGED ->
                 out.println("keyset generation " + report.generation()
-                        + " is already opened by exactly the configured recipients: nothing was made");
+                        + " already has exactly the configured recipients: nothing was changed");
             case COMPLETED ->
                 out.println("keyset generation " + report.generation()
                         + " had not reached every repository: it has now, and no further key was made");
         }
-        report.recipients().forEach(recipient -> out.println("opened by " + RecoverySheet.describe(recipient)));
+        report.recipients().forEach(recipient -> out.println("recipient " + RecoverySheet.describe(recipient)));
         for (RotationReport.Behind behind : report.behind()) {
-            out.println("repository \"" + behind.repository() + "\" stays behind: " + Printable.of(behind.why()));
+            out.println("repository \"" + behind.repository() + "\" was not updated: " + Printable.of(behind.why()));
         }
         switch (report.outcome()) {
             case ROTATED, COMPLETED ->
-                out.println("a retired key still opens what it sealed: after a compromise this is not enough");
+                out.println(
+                        "a retired key still decrypts older backups and WAL: after a compromise this is not enough");
             case READDRESSED ->
                 out.println(
-                        "former recipients can open the older generations until `tidemark keys prune`, and what they have"
-                                + " copied for ever: `tidemark keys rotate` makes a new key for what is sealed from now"
-                                + " on");
+                        "former recipients can decrypt the older generations until `tidemark keys prune`, and keep any keys that they"
+                                + " have copied: `tidemark keys rotate` makes a new key for new backups and WAL");
             case UNCHANGED -> {}
         }
     }

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "activate",
-        description = "Makes a pre-active key active, so that the server can encrypt and decrypt with it. pg_tde does "
-                + "not need this, and goes on as before. An active key has to be revoked before it can be "
-                + "destroyed.",
+        description =
+                "Makes a pre-active key active, so that the server can encrypt and decrypt with it. pg_tde does not need this,"
+                        + " and is not affected. An active key has to be revoked before it can be destroyed.",
         footer = {"tidemark kmip activate --name tidemark-prod"})
 final class KmipActivateCommand implements Verb {
     @Mixin
@@ -31,7 +31,7 @@ final class KmipActivateCommand implements Verb {
     @Option(names = "--dry-run", description = "Print the plan and change nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override

@@ -39,8 +39,8 @@ record KmipChange(
         if (json) {
             console.out().println(Json.of(this));
         } else if (outcome == Outcome.PLANNED) {
-            console.out().println("to be " + change + ": " + before.described());
-            consequences.forEach(line -> console.out().println("  " + line));
+            console.text().println("to be " + change + ": " + before.described());
+            consequences.forEach(line -> console.text().println("  " + line));
         } else {
             console.report(Weight.GOOD).println(change + ": " + before.described());
             console.report(Weight.GOOD)

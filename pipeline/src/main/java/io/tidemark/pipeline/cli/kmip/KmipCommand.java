@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "kmip",
         header = "Checks KMIP servers and manages their keys.",
-        description = "Looks after KMIP servers and their keys, and shows KMIP messages.",
+        description = "Checks KMIP servers, manages their keys, and shows KMIP messages.",
         subcommands = {
             KmipQueryCommand.class,
             KmipLocateCommand.class,

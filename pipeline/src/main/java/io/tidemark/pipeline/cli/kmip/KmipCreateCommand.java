@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "create",
-        description = "Lets the server make a key for encryption and decryption.",
+        description = "Asks the server to create a key for encryption and decryption.",
         footer = {
             "tidemark kmip create --name tidemark-prod --activate",
             "tidemark kmip create --name pg-principal --length 128 --dry-run"

@@ -24,9 +24,10 @@ import picocli.CommandLine.Parameters;
 /** Prints a message without a server and without a configuration. */
 @Command(
         name = "decode",
-        description = "Prints a KMIP message as a tree. The message can be hexadecimal (with or without 0x, colons and "
-                + "white space), base64, or the bytes themselves. Keys, passwords and encrypted data are shown as "
-                + "lengths. Exit 4 if it is not valid TTLV, with the offset of the fault.",
+        description =
+                "Prints a KMIP message as a tree. The message can be hexadecimal (with or without 0x, colons and white space),"
+                        + " base64, or the bytes themselves. Keys, passwords and encrypted data are shown as lengths. Exits with 4 if it"
+                        + " is not valid TTLV, with the offset of the fault.",
         footer = {
             "tidemark kmip decode 42:00:0D:02:00:00:00:04:00:00:00:01:00:00:00:00",
             "tidemark kmip decode answer.bin",
@@ -42,8 +43,7 @@ final class KmipDecodeCommand implements Verb {
     @Option(
             names = "--reencode",
             description =
-                    "Encode the tree again and print the bytes as hexadecimal, with the bytes of keys. Exit 4 if they "
-                            + "differ from the input.")
+                    "Encode the tree again and print the bytes as hexadecimal, with the bytes of keys. Exits with 4 if they differ from the input.")
     boolean reencode;
 
     @Option(

@@ -10,8 +10,9 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "destroy",
-        description = "Destroys a key for good. Everything that only this key opens is lost: tables and WAL of pg_tde, "
-                + "their backups, and repositories without another recipient. Prints only a plan without --yes.",
+        description =
+                "Destroys a key permanently. Everything that only this key decrypts is lost: tables and WAL of pg_tde, their"
+                        + " backups, and repositories without another recipient. Prints only a plan without --yes.",
         footer = {
             "tidemark kmip destroy 6b7fd2ae-7f5a-4f0e-b0f9-2f0a8f5b1a11 --dry-run",
             "tidemark kmip destroy 6b7fd2ae-7f5a-4f0e-b0f9-2f0a8f5b1a11 --yes"
@@ -19,7 +20,7 @@ import picocli.CommandLine.Mixin;
 final class KmipDestroyCommand implements Verb {
     private static final List<String> CONSEQUENCES = List.of(
             "nobody can restore the key; only a backup of the key server itself may still have it",
-            "everything that only this key opens is lost: tables and WAL of pg_tde, all their backups, and",
+            "everything that only this key decrypts is lost: tables and WAL of pg_tde, all their backups, and",
             "repositories whose keyset has no other recipient and no recovery key",
             "servers do not destroy an active key: revoke it first");
 

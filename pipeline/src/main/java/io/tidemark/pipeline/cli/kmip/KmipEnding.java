@@ -36,7 +36,7 @@ final class KmipEnding {
                     + "repository. Necessary for keys that --create-keys has left over.")
     boolean unused;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     /** Prints only the plan without {@code --yes}; that is an error unless {@code --dry-run} asks for it. */
@@ -61,7 +61,7 @@ final class KmipEnding {
         (yes ? change.done(step.apply(new KeyLifecycle(service), entry)) : change).print(context.console(), json);
         if (!yes && !dryRun) {
             throw new UsageError(
-                    "nothing was changed: " + command + " asks first", "say --yes to do what the plan says");
+                    "nothing was changed: " + command + " asks first", "add --yes to do what the plan says");
         }
         return ExitCode.DONE;
     }

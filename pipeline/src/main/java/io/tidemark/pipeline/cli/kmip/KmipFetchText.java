@@ -36,7 +36,7 @@ final class KmipFetchText {
     @Nullable
     String reveal;
 
-    @Option(names = "--json", description = "Report as one JSON object; never with the key's bytes.")
+    @Option(names = "--json", description = "Print one JSON object; never with the key's bytes.")
     boolean json;
 
     private record Report(
@@ -68,7 +68,9 @@ final class KmipFetchText {
         report.key().print(out);
         KmipKey.line(out, "length", shown.bytes() + " bytes");
         KmipKey.line(
-                out, "check value", Objects.toString(shown.checkValue(), "none: it is no AES key of 16 or 32 bytes"));
+                out,
+                "check value",
+                Objects.toString(shown.checkValue(), "none: it is not an AES key of 16 or 32 bytes"));
         perils.forEach(peril -> KmipKey.line(out, "mind", peril.words()));
         if (file != null) {
             KmipKey.line(out, "revealed", "in " + file + ", which its owner alone can read");

@@ -115,7 +115,7 @@ final class KmipHostText {
     }
 
     private static <T> String joined(List<T> all, Function<T, String> word) {
-        return all.isEmpty() ? "none that it tells" : all.stream().map(word).collect(Collectors.joining(", "));
+        return all.isEmpty() ? "none reported" : all.stream().map(word).collect(Collectors.joining(", "));
     }
 
     private static String versions(HostReport report) {
@@ -133,7 +133,7 @@ final class KmipHostText {
         if (ours == null) {
             return "nobody";
         }
-        return ours.commonName().isEmpty() ? "somebody without a common name" : KmipException.quoted(ours.commonName());
+        return ours.commonName().isEmpty() ? "a client without a common name" : KmipException.quoted(ours.commonName());
     }
 
     private String certificate(@Nullable CertificateFacts facts) {

@@ -23,8 +23,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "locate",
-        description = "Lists the keys that the server shows us, with identifier, state, algorithm, length and name. "
-                + "Servers do not show keys of other owners. Exit 5 if --name finds none.",
+        description =
+                "Lists the keys that this client may see, with identifier, state, algorithm, length and name. Servers do not"
+                        + " show keys of other owners. Exits with 5 if --name finds none.",
         footer = {"tidemark kmip locate", "tidemark kmip locate --name tidemark-prod --json"})
 final class KmipLocateCommand implements Verb {
     private static final int MOST = 1000;
@@ -58,7 +59,7 @@ final class KmipLocateCommand implements Verb {
     @Option(names = "--max", paramLabel = "N", description = "The highest number of results, 1 to 1000 (default: 100).")
     int most = 100;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override

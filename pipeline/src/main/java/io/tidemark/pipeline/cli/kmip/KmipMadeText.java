@@ -39,7 +39,7 @@ final class KmipMadeText {
     @Option(names = "--dry-run", description = "Print the plan and make nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "Report as one JSON object; never with the key's bytes.")
+    @Option(names = "--json", description = "Print one JSON object; never with the key's bytes.")
     boolean json;
 
     String name() {

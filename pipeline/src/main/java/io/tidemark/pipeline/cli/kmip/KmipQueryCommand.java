@@ -15,10 +15,11 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "query",
-        description = "Checks each host of a key service and prints one line for it. If the host can be used, the line "
-                + "has its KMIP versions, its vendor, the name by which it knows us, how long both certificates are "
-                + "valid, and the time it took. Otherwise it says which check failed. Exit 5 if a host cannot be "
-                + "used or a certificate has expired.",
+        description =
+                "Checks each host of a key service and prints one line for it. If the host can be used, the line has its KMIP"
+                        + " versions, its vendor, the name by which it knows this client, how long both certificates are valid, and the"
+                        + " time it took. Otherwise it says which check failed. Exits with 5 if a host cannot be used or a"
+                        + " certificate has expired.",
         footer = {"tidemark kmip query", "tidemark kmip query --provider kms --detail", "tidemark kmip query --json"})
 final class KmipQueryCommand implements Verb {
     @Mixin

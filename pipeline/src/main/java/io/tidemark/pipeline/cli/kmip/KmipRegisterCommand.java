@@ -18,8 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "register",
         description =
-                "Stores a key from a file at the server, as pg_tde stores its own. Only the owner of the file may "
-                        + "be able to read it.",
+                "Stores a key from a file at the server, as pg_tde stores its own. The file must be readable only by its owner.",
         footer = {"tidemark kmip register --name pg-principal --key-file /root/pg-principal.key"})
 final class KmipRegisterCommand implements Verb {
     @Mixin

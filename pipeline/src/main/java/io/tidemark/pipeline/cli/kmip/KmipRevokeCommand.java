@@ -12,9 +12,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "revoke",
-        description = "Ends the use of a key for good: it becomes deactivated or compromised. Servers may then refuse "
-                + "to return it, and a pg_tde cluster that needs it does not start any more. Prints only a plan "
-                + "without --yes.",
+        description =
+                "Revokes a key permanently: it becomes deactivated or compromised. Servers may then refuse to return it, and a"
+                        + " pg_tde cluster that needs it does not start any more. Prints only a plan without --yes.",
         footer = {
             "tidemark kmip revoke --name tidemark-2024 --reason superseded --dry-run",
             "tidemark kmip revoke --name tidemark-2024 --reason superseded --yes"
@@ -50,6 +50,6 @@ final class KmipRevokeCommand implements Verb {
                 "servers may refuse to return it (Cosmian KMS does this with deactivated keys): a pg_tde cluster "
                         + "that",
                 "uses it does not start any more, nor does one that is restored from a backup made under it",
-                "the key is not destroyed: if the server exports it, it still opens its data");
+                "the key is not destroyed: if the server exports it, it still decrypts its data");
     }
 }

@@ -38,7 +38,7 @@ final class KmipServerOption {
                                         those.stream()
                                                 .map(KeyProviderSettings.InKmip::name)
                                                 .toList()),
-                        "say which one: --provider NAME");
+                        "choose one: --provider NAME");
         };
     }
 
@@ -51,7 +51,7 @@ final class KmipServerOption {
         boolean other = all.stream().anyMatch(settings -> settings.name().equals(provider));
         return new UsageError(
                 other
-                        ? "the provider \"" + provider + "\" is no KMIP server"
+                        ? "the provider \"" + provider + "\" is not a KMIP server"
                         : "there is no provider \"" + provider + "\"",
                 "tidemark config show");
     }

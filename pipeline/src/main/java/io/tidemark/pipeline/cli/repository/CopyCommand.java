@@ -31,11 +31,11 @@ import picocli.CommandLine.Option;
         name = "copy",
         header = "Fills a repository from another one.",
         description =
-                "Fills a repository from another one of the same cluster, never from pg_wal: keyset generations, WAL, backups, holds. "
-                        + "Every object is checked on the way, nothing is overwritten, and a run that was interrupted goes "
-                        + "on where it ended. A new repository is made by `tidemark init` first.",
+                "Fills a repository from another one of the same cluster, never from pg_wal: keyset generations, WAL, backups,"
+                        + " holds. Every object is checked on the way, nothing is overwritten, and a run that was interrupted continues"
+                        + " where it stopped. Create a new repository with `tidemark init` first.",
         footer = {
-            "tidemark copy --to paris              from the first other repository that opens",
+            "tidemark copy --to paris              from the first other repository that can be read",
             "tidemark copy --to paris --from local --dry-run",
             "tidemark copy --to paris --shard 1/4  one of four; a last run without it adds manifests"
         })
@@ -49,7 +49,7 @@ public final class CopyCommand implements Verb {
     @Option(
             names = "--from",
             paramLabel = "REPOSITORY",
-            description = "Where to read; the first other one that opens if left out.")
+            description = "The repository to read. Default: the first other one that can be read.")
     @Nullable
     String from;
 
@@ -57,15 +57,15 @@ public final class CopyCommand implements Verb {
     @Nullable
     String shard;
 
-    @Option(names = "--dry-run", description = "Say what would be copied, and write nothing.")
+    @Option(names = "--dry-run", description = "Show what would be copied, and write nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override
     public String whatIsLeft() {
-        return ": what was copied stays, and the same command goes on with the rest";
+        return ": what was copied stays, and the same command continues with the rest";
     }
 
     @Override
@@ -91,7 +91,7 @@ public final class CopyCommand implements Verb {
         if (sources.isEmpty()) {
             throw new UsageError(
                     from == null
-                            ? "there is no repository beside \"" + to + "\" to copy from"
+                            ? "there is no repository other than \"" + to + "\" to copy from"
                             : "--from and --to name the same repository");
         }
         return sources;
@@ -132,7 +132,7 @@ public final class CopyCommand implements Verb {
         lines.add((dryRun ? "would copy from \"" : "copied from \"") + report.from() + "\" to \"" + report.to() + "\"");
         lines.add("  objects       " + report.objects() + ", " + Amounts.size(report.bytes()));
         if (report.present() > 0) {
-            lines.add("  there already " + report.present() + ", sealed another time");
+            lines.add("  there already " + report.present() + ", encrypted separately");
         }
         report.backups().forEach(label -> lines.add("  backup        " + label));
         report.holds().forEach(change -> lines.add("  hold          " + change));

@@ -34,27 +34,27 @@ import picocli.CommandLine.Option;
         header = "Removes the backups and the WAL that the retention does not keep.",
         description =
                 "Removes the backups and the WAL that no rule of cluster.<name>.retention keeps, and says why each backup"
-                        + " stays or goes. What has expired stays whole for the grace period (retention.grace), and can"
-                        + " be brought back until then. A repository may have rules of its own, repository.<name>.retention."
-                        + " Without a rule nothing is ever deleted. Needs the permission to"
-                        + " delete; objects that the store refuses to delete are listed.",
+                        + " stays or goes. Expired backups and WAL are kept for the grace period (retention.grace), and can be brought"
+                        + " back until it ends. A repository may have rules of its own, repository.<name>.retention. Without a rule"
+                        + " nothing is ever deleted. Needs the permission to delete; objects that the store refuses to delete are listed.",
         footer = {
-            "tidemark expire --dry-run          says the same, and changes nothing",
+            "tidemark expire --dry-run          shows the plan, and changes nothing",
             "tidemark expire --undo LABEL       brings an expired backup back, and holds it",
-            "tidemark expire --hold LABEL       keeps a backup for ever",
-            "tidemark expire --release LABEL    leaves it to the policy again",
+            "tidemark expire --hold LABEL       keeps a backup until it is released",
+            "tidemark expire --release LABEL    ends the hold",
         })
 public final class ExpireCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
-    @Option(names = "--dry-run", description = "Say what would go, and change nothing.")
+    @Option(names = "--dry-run", description = "Show what would be removed, and change nothing.")
     boolean dryRun;
 
     @Option(
             names = "--undo",
             paramLabel = "LABEL",
-            description = "Bring back a backup that has expired, and say what is still whole. It is held then.")
+            description =
+                    "Bring back an expired backup, hold it, and report whether any of its data or WAL is already deleted.")
     @Nullable
     String undo;
 
@@ -62,11 +62,14 @@ public final class ExpireCommand implements Verb {
     @Nullable
     String hold;
 
-    @Option(names = "--release", paramLabel = "LABEL", description = "Leave this backup to the policy again.")
+    @Option(
+            names = "--release",
+            paramLabel = "LABEL",
+            description = "End the hold, so that the retention policy applies to this backup again.")
     @Nullable
     String release;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
@@ -93,7 +96,7 @@ public final class ExpireCommand implements Verb {
             context.console()
                     .err()
                     .println("cluster " + context.cluster().name()
-                            + " has no rule that says what is kept, so nothing is deleted\nHINT: set cluster."
+                            + " has no retention rule, so nothing is deleted\nHINT: set cluster."
                             + context.cluster().name() + ".retention.keep-last, keep-daily, … or window");
             return ExitCode.DONE;
         }
@@ -112,7 +115,7 @@ public final class ExpireCommand implements Verb {
 
     private static BackupLabel label(String text) {
         if (!BackupLabel.isValid(text)) {
-            throw new UsageError("no backup label: \"" + Printable.of(text) + "\"", "`tidemark info` lists them");
+            throw new UsageError("not a backup label: \"" + Printable.of(text) + "\"", "`tidemark info` lists them");
         }
         return new BackupLabel(text);
     }

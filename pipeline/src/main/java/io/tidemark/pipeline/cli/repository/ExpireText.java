@@ -53,7 +53,7 @@ public final class ExpireText {
                         + " removed, " + Amounts.size(report.deletedBytes()) + " deleted"
                         + (report.problems().isEmpty() && report.refusedCount() == 0
                                 ? ""
-                                : "; not all could go: `tidemark expire` says why"));
+                                : "; not all could be removed: `tidemark expire` says why"));
                 report.left().forEach(why -> lines.add("                not expired: " + Printable.of(why)));
             } else {
                 lines.add("  expiry        repository \"" + expired.repository() + "\": nothing was removed: "

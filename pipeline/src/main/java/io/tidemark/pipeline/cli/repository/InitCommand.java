@@ -27,19 +27,19 @@ import picocli.CommandLine.Option;
         name = "init",
         header = "Creates the repositories of a configuration, and prints the recovery sheet.",
         description =
-                "Makes a cluster's root in each repository: marker, keyset, a probe of the store. Run again, it completes "
-                        + "what is missing. Prints the recovery sheet.",
+                "Initializes each repository for a cluster: it tests the store, and writes the marker and the keyset. If you"
+                        + " run it again, it adds only what is missing. Prints the recovery sheet.",
         footer = {
             "tidemark init --cluster prod",
-            "tidemark init --dry-run              says what it would make",
-            "tidemark init --create-keys          has Tidemark's key in Vault made first",
+            "tidemark init --dry-run              shows what it would create",
+            "tidemark init --create-keys          first creates Tidemark's key in Vault",
             "tidemark init --json                 the same for scripts: .setting is what --set takes",
-            "tidemark init --new-system           after pg_upgrade: lets the new system identifier in"
+            "tidemark init --new-system           after pg_upgrade: accepts the new system identifier"
         })
 public final class InitCommand implements Verb {
     @Option(
             names = "--without-recovery-key",
-            description = "Go on without a recovery key: if the repository keys are lost, so is every backup.")
+            description = "Continue without a recovery key: if the repository keys are lost, so is every backup.")
     boolean withoutRecoveryKey;
 
     @Option(
@@ -49,19 +49,21 @@ public final class InitCommand implements Verb {
 
     @Option(
             names = "--new-system",
-            description = "Let the data directory's system identifier into repositories that hold other systems only.")
+            description =
+                    "Accept the data directory's system identifier in repositories that hold only other ones, as after pg_upgrade.")
     boolean newSystem;
 
     @Option(
             names = "--new-root",
             description =
-                    "Make a repository even where a file system seems not to be mounted, or where one was before.")
+                    "Create the repository even if its file system seems not to be mounted, or if an earlier repository has"
+                            + " disappeared from there.")
     boolean newRoot;
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
-    @Option(names = "--dry-run", description = "Say what would be made, and make nothing.")
+    @Option(names = "--dry-run", description = "Show what would be created, and change nothing.")
     boolean dryRun;
 
     @Override

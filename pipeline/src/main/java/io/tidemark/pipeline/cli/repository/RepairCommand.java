@@ -27,12 +27,11 @@ import picocli.CommandLine.Option;
         name = "repair",
         header = "Removes what interrupted runs have left.",
         description =
-                "Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs of"
-                        + " backups whose deadline is past. WAL that was archived encrypted, because pg_tde's principal"
-                        + " key could not be reached, is removed a day after a repair has found that its normal form has"
-                        + " the same content. Where the store locks objects, everything that kept backups need is locked"
-                        + " for the whole time again. Needs the permission to delete; objects that the store refuses to"
-                        + " delete are listed.",
+                "Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs of backups"
+                        + " whose deadline has passed. WAL that was archived encrypted, because pg_tde's principal key could not be"
+                        + " reached, is removed a day after a repair has found that the converted segment has the same content. If the"
+                        + " store locks objects, the locks of all objects that kept backups need are renewed. Needs the permission to"
+                        + " delete; objects that the store refuses to delete are listed.",
         footer = {"tidemark repair --dry-run", "tidemark repair --older-than 2h --repository paris"})
 public final class RepairCommand implements Verb {
     private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,4})([smhd])");
@@ -46,13 +45,13 @@ public final class RepairCommand implements Verb {
             paramLabel = "TIME",
             defaultValue = "24h",
             description =
-                    "Keep temporary files and uploads that began later, because they may still grow; 24h if left out.")
+                    "Remove only temporary files and uploads that are older than this, because newer ones may be in use. Default: 24h.")
     String olderThan = "24h";
 
-    @Option(names = "--dry-run", description = "Say what would go, and delete nothing.")
+    @Option(names = "--dry-run", description = "Show what would be removed, and delete nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override

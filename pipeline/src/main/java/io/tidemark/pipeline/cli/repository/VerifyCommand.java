@@ -27,14 +27,14 @@ import picocli.CommandLine.Option;
         name = "verify",
         header = "Reads backups and WAL back, and finds corruption.",
         description =
-                "Reads back everything that the kept backups and the WAL after them need, and checks every byte and every WAL record."
-                        + " It says which backups and times are lost, and ends with 4 if anything is damaged. The repository remembers the damage, so that"
-                        + " check, info, restore, backup and expire know of it.",
+                "Reads back everything that the kept backups and the WAL after them need, and checks every byte and every WAL"
+                        + " record. It says which backups and times are lost, and exits with 4 if anything is damaged. The repository"
+                        + " remembers the damage, so that check, info, restore, backup and expire know of it.",
         footer = {
             "tidemark verify",
-            "tidemark verify --max-time 30m    what was verified longest ago comes first",
+            "tidemark verify --max-time 30m    begins with the least recently verified objects",
             "tidemark verify --shard 1/4       one of four machines",
-            "tidemark verify --repair          takes damaged objects from another repository"
+            "tidemark verify --repair          replaces damaged objects from another repository"
         })
 public final class VerifyCommand implements Verb {
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
@@ -50,8 +50,7 @@ public final class VerifyCommand implements Verb {
     @Option(
             names = "--max-time",
             paramLabel = "TIME",
-            description =
-                    "Begin no further object after this time, such as 30m or 2h. The next run goes on with the rest.")
+            description = "Stop after about this time, such as 30m or 2h. The next run continues with the rest.")
     @Nullable
     String maxTime;
 
@@ -67,13 +66,14 @@ public final class VerifyCommand implements Verb {
 
     @Option(
             names = "--repair",
-            description = "Take damaged objects from the other repositories. Nothing is overwritten.")
+            description =
+                    "Replace damaged objects with good copies from the other repositories. Nothing is overwritten.")
     boolean repair;
 
     @Mixin
     AsOfOption asOf = new AsOfOption();
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
@@ -84,7 +84,7 @@ public final class VerifyCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (backup != null && !BackupLabel.isValid(backup)) {
-            throw new UsageError("no backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
+            throw new UsageError("not a backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
         }
         VerifyOperation.Wish wish = new VerifyOperation.Wish(
                 backup == null ? null : new BackupLabel(backup),

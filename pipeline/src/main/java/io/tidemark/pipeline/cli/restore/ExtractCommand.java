@@ -56,7 +56,7 @@ public final class ExtractCommand implements Verb {
             names = "--database",
             paramLabel = "NAME",
             description =
-                    "The table's database. Otherwise that of --before; without both, all are restored and searched.")
+                    "The table's database. Default: the database that --before has found; without that, all are restored and searched.")
     @Nullable
     String database;
 
@@ -159,7 +159,7 @@ public final class ExtractCommand implements Verb {
         } else if (found != null && !request.databases().contains(found)) {
             // The same name in another database may have met the same fate later. Then this moment would be too late.
             throw new RefusedForSafety(
-                    "--before has found its statement in database " + found + ", and the table is of "
+                    "--before has found its statement in database " + found + ", and the table is in "
                             + request.databases().get(0),
                     "write the database before the name in --before too: "
                             + request.databases().get(0) + ".SCHEMA.TABLE; or give the moment with --lsn or --time");

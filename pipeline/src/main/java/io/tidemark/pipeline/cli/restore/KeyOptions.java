@@ -11,7 +11,7 @@ final class KeyOptions {
             names = "--principal-key",
             paramLabel = "PROVIDER:NAME",
             description =
-                    "Wrap pg_tde's keys anew under this principal key, of a provider in keys.provider; data stays as it is.")
+                    "Re-encrypt pg_tde's internal keys with this principal key, from a provider in keys.provider. The data is not rewritten.")
     @Nullable
     String principalKey;
 
@@ -30,7 +30,7 @@ final class KeyOptions {
 
     @Option(
             names = "--plain-wal",
-            description = "Do without the server's principal key: WAL that is replayed lies unencrypted on the disk.")
+            description = "Restore without the server's principal key. Replayed WAL is then unencrypted on the disk.")
     boolean plainWal;
 
     KeyChoice choice() {

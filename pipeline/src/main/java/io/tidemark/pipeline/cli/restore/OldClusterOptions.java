@@ -31,13 +31,13 @@ final class OldClusterOptions {
     @Option(
             names = "--assume-stopped",
             description =
-                    "With --in-place or --delta: go on although there is a postmaster.pid. Make sure first that no server"
-                            + " runs there, in another container or on another host either.")
+                    "With --in-place or --delta: continue even if there is a postmaster.pid. Make sure first that no server runs"
+                            + " there, in another container or on another host either.")
     boolean assumeStopped;
 
     @Option(
             names = "--empty-other-databases",
-            description = "With --database: let production come back without the data of the other databases.")
+            description = "With --database: restore over production although the other databases lose their data.")
     boolean emptyOtherDatabases;
 
     OldCluster said(Path workingDirectory, RestoreRequest.Onto onto, List<String> databases) {

@@ -41,7 +41,7 @@ public final class PatroniCommand {
         @Option(
                 names = "--tablespace-map",
                 paramLabel = "OLD=NEW",
-                description = "Where a tablespace shall go, or pg_wal; may be repeated.")
+                description = "The new location of a tablespace or of pg_wal; may be repeated.")
         List<String> tablespaces = List.of();
 
         @Mixin

@@ -59,7 +59,7 @@ public final class RehearseCommand implements Verb {
     @Option(
             names = "--amcheck",
             paramLabel = "full|quick|off",
-            description = "How tables and indexes are checked; otherwise rehearse.amcheck, or full.")
+            description = "How tables and indexes are checked. Default: rehearse.amcheck, or full.")
     @Nullable
     String amcheck;
 
@@ -115,7 +115,7 @@ public final class RehearseCommand implements Verb {
             Long rpo = measured.rpoMillis();
             if (rpo != null) {
                 lines.add("RPO         " + time(rpo)
-                        + ": so old was the newest commit that came back, when the rehearsal began");
+                        + ": the age of the newest restored commit when the rehearsal began");
             }
         }
         for (CheckResult result : done.results()) {

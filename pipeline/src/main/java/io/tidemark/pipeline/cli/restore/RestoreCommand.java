@@ -47,7 +47,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         header = "Restores the latest state, a point in time (PITR), or a standby.",
-        description = "Plans and makes a data directory that recovers to a target when PostgreSQL starts on it.",
+        description =
+                "Restores a base backup into a data directory, and configures point-in-time recovery. PostgreSQL recovers to"
+                        + " the target when you start it.",
         footer = {
             "tidemark restore --in-place --dry-run                         the plan only; the server may run",
             "tidemark restore --in-place --time \"2026-11-22 15:00:00+01\"    production, where it was",
@@ -70,14 +72,14 @@ public final class RestoreCommand implements Verb {
     @Option(
             names = "--repository",
             paramLabel = "R",
-            description =
-                    "Restore from this repository only; may be repeated. Otherwise from the one that reaches furthest.")
+            description = "Restore from this repository only; may be repeated. Default: the one with the newest WAL.")
     List<String> repositories = List.of();
 
     @Option(
             names = "--root",
             paramLabel = "HEX|unknown",
-            description = "The root that init printed, where none is configured; 'unknown' takes what the key opens.")
+            description =
+                    "The keyset's root from the recovery sheet, if none is configured. 'unknown' accepts any keyset that the key decrypts.")
     @Nullable
     String root;
 
@@ -95,7 +97,7 @@ public final class RestoreCommand implements Verb {
     @Option(
             names = "--yes",
             description =
-                    "With --before: restore without a question. If several transactions fit a DELETE or an UPDATE, it is refused.")
+                    "With --before: restore without a question. If several transactions match a DELETE or an UPDATE, the command fails.")
     boolean yes;
 
     @Option(
@@ -103,7 +105,7 @@ public final class RestoreCommand implements Verb {
             description = "Print the whole plan, with its settings and all notes, as --dry-run does.")
     boolean verbose;
 
-    @Option(names = "--json", description = "One JSON object on standard output.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     /** Read by the thread of a signal. */
@@ -112,11 +114,11 @@ public final class RestoreCommand implements Verb {
     @Override
     public String whatIsLeft() {
         if (replaying) {
-            return ": the restore is complete, and the server goes on with its recovery. Its log says when it has reached the target";
+            return ": the restore is complete, and the server continues its recovery. Its log says when it has reached the target";
         }
         return dryRun
                 ? ""
-                : ": a data directory that was begun is not complete, so do not start PostgreSQL on it. The same command goes on with it";
+                : ": a data directory that was begun is not complete, so do not start PostgreSQL on it. The same command resumes the restore";
     }
 
     @Override
@@ -171,7 +173,7 @@ public final class RestoreCommand implements Verb {
                                 null,
                                 null)));
             } else {
-                print(plan, before, estimate, context.console().out());
+                print(plan, before, estimate, context.console().text());
             }
         }
         return ExitCode.DONE;

@@ -20,15 +20,15 @@ final class RestoreOptions {
     @Option(
             names = "--to",
             paramLabel = "DIR",
-            description = "The new data directory: absent or empty, but for --in-place and --delta.")
+            description = "The new data directory: it must be absent or empty, except with --in-place and --delta.")
     @Nullable
     String to;
 
     @Option(
             names = "--in-place",
             description =
-                    "Bring the cluster back where it was (DIR is then the configured data directory). The old directory is renamed,"
-                            + " its last WAL is replayed, and the server ends up read-write and archiving.")
+                    "Restore the cluster in its own location (DIR is then the configured data directory). The old directory is"
+                            + " renamed, its last WAL is replayed, and the server ends up read-write and archiving.")
     boolean inPlace;
 
     @Mixin
@@ -44,12 +44,14 @@ final class RestoreOptions {
     @Option(
             names = "--tablespace-map",
             paramLabel = "OLD=NEW",
-            description = "Where a tablespace shall go, or pg_wal: /mnt/ts=/srv/ts, pg_wal=/srv/wal; may be repeated.")
+            description =
+                    "The new location of a tablespace or of pg_wal: /mnt/ts=/srv/ts, pg_wal=/srv/wal; may be repeated.")
     List<String> tablespaces = List.of();
 
     @Option(
             names = "--same-cluster",
-            description = "It takes the origin's place: archiving stays on. Otherwise it is off in the copy.")
+            description =
+                    "The restored cluster replaces the original one, so archiving stays on. Without this option it is a copy, with archiving off.")
     boolean sameCluster;
 
     @Option(
@@ -138,7 +140,7 @@ final class RestoreOptions {
                     "--to DIR for a new one; --in-place brings the cluster back where it was");
         }
         if (configured == null) {
-            throw new UsageError("--in-place: the configuration has no data-directory", "say which: --to DIR");
+            throw new UsageError("--in-place: the configuration has no data-directory", "choose one: --to DIR");
         }
         return configured;
     }

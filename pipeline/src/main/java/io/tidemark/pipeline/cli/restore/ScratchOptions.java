@@ -37,21 +37,21 @@ final class ScratchOptions {
     @Option(
             names = "--repository",
             paramLabel = "R",
-            description =
-                    "Restore from this repository only; may be repeated. Otherwise from the one that reaches furthest.")
+            description = "Restore from this repository only; may be repeated. Default: the one with the newest WAL.")
     List<String> repositories = List.of();
 
     @Option(
             names = "--root",
             paramLabel = "HEX|unknown",
-            description = "The root that init printed, where none is configured; 'unknown' takes what the key opens.")
+            description =
+                    "The keyset's root from the recovery sheet, if none is configured. 'unknown' accepts any keyset that the key decrypts.")
     @Nullable
     String root;
 
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
-            description = "Where the scratch directory is made; otherwise rehearse.directory, or /var/tmp.")
+            description = "Where the scratch directory is created. Default: rehearse.directory, or /var/tmp.")
     @Nullable
     String scratch;
 
@@ -84,10 +84,10 @@ final class ScratchOptions {
     @Option(
             names = "--yes",
             description =
-                    "With --before: ask nothing. If several transactions fit a DELETE or an UPDATE, it is refused.")
+                    "With --before: ask nothing. If several transactions match a DELETE or an UPDATE, the command fails.")
     boolean yes;
 
-    @Option(names = "--json", description = "One JSON object on standard output.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     /** @param point null without {@code --before} */

@@ -80,7 +80,7 @@ final class TargetOptions {
     @Option(
             names = "--at-least",
             paramLabel = "LSN|TIME",
-            description = "Refuse when the archived WAL does not reach so far.")
+            description = "Fail if the archived WAL does not reach this time or LSN.")
     @Nullable
     String atLeast;
 
@@ -94,15 +94,16 @@ final class TargetOptions {
     @Option(
             names = "--system-identifier",
             paramLabel = "N",
-            description = "Which system, where a repository has several (after a major upgrade).")
+            description = "Which system identifier, if a repository has several (after a major upgrade).")
     @Nullable
     String system;
 
     @Option(
             names = "--branch",
             paramLabel = "FILE.DIGEST",
-            description = "Which branch, where WAL was written more than once (a server was set back); may be repeated."
-                    + " The plan prints the names.")
+            description =
+                    "Which branch of conflicting WAL to follow, as after a server was reverted to a snapshot; may be repeated. The"
+                            + " plan prints the names.")
     List<String> branches = List.of();
 
     /**

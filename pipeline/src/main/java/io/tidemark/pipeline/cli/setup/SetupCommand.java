@@ -88,7 +88,7 @@ public final class SetupCommand implements Verb {
 
     @Override
     public String whatIsLeft() {
-        return ": the next `tidemark setup` goes on from here";
+        return ": the next `tidemark setup` continues from here";
     }
 
     @Override
@@ -139,7 +139,7 @@ public final class SetupCommand implements Verb {
         if (repository != null && !address(context, repository).isIn(configured.effective())) {
             throw new RefusedForSafety(
                     file + " exists and has another repository, and setup changes no configuration",
-                    "leave --repository out to go on with that one. To add a repository: docs/repositories.md");
+                    "leave --repository out to continue with that one. To add a repository: docs/repositories.md");
         }
         Path data = dataDirectory == null
                 ? cluster.dataDirectory()
@@ -175,8 +175,9 @@ public final class SetupCommand implements Verb {
         Path named = recoveryKey;
         if (named == null && !yes && !dryRun) {
             named = awaitOptional(Confirmation.at(context)
-                            .line("The recovery key opens all backups if this host is lost, so it belongs in a safe.\n"
-                                    + "Where shall it be written? [" + beside + "] "))
+                            .line(
+                                    "The recovery key decrypts all backups if this host is lost, so it belongs in a safe.\nWhere should it be written? ["
+                                            + beside + "] "))
                     .filter(answer -> !answer.isEmpty())
                     .map(Path::of)
                     .orElse(null);

@@ -14,10 +14,10 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "archive-decrypt",
         description =
-                "Gives another archive command plain WAL, in place of pg_tde_archive_decrypt and with its arguments."
-                        + " The segment is checked first; the command reads it from a pipe, so that it never lies on a"
-                        + " disk in plain. Ends with the command's own code, but never with 0 unless it has read"
-                        + " everything, and never above 125.",
+                "Passes decrypted WAL to another archive command. It replaces pg_tde_archive_decrypt, and takes the same"
+                        + " arguments. The segment is checked first; the command reads it from a pipe, so that it is never on a disk"
+                        + " unencrypted. Exits with the command's own code, but never with 0 unless it has read everything, and"
+                        + " never above 125.",
         footer = {"archive_command = 'tidemark tde archive-decrypt %%f %%p \"cp %%%%p /archive/%%%%f\"'"})
 final class TdeArchiveDecryptCommand implements Verb {
     @Mixin

@@ -48,7 +48,8 @@ final class TdeChangeProviderCommand implements Verb {
             arity = "0..*",
             paramLabel = "OPTION=VALUE",
             description =
-                    "By pg_tde's names: path; url, mountPath, tokenPath, caPath, namespace; host, port, certPath, keyPath, caPath.")
+                    "An option of the provider, by pg_tde's name: path; url, mountPath, tokenPath, caPath, namespace; host, port,"
+                            + " certPath, keyPath, caPath.")
     List<String> options = List.of();
 
     @Option(names = "--type", paramLabel = "TYPE", description = "Another kind: file, vault-v2 or kmip.")
@@ -58,7 +59,7 @@ final class TdeChangeProviderCommand implements Verb {
     @Option(
             names = "--database",
             paramLabel = "OID",
-            description = "The database whose own provider it is; without it, a global one is meant.")
+            description = "The database that the provider belongs to. Default: a global provider.")
     long database = PrincipalKeyHeader.Info.SERVER;
 
     @Option(
@@ -83,7 +84,7 @@ final class TdeChangeProviderCommand implements Verb {
         if (!dryRun) {
             change.write();
         }
-        print(dryRun ? context.console().out() : context.console().report(Weight.GOOD), change, proven);
+        print(dryRun ? context.console().text() : context.console().report(Weight.GOOD), change, proven);
         return ExitCode.DONE;
     }
 
@@ -116,7 +117,7 @@ final class TdeChangeProviderCommand implements Verb {
         out.println(Printable.of("was  " + text(change.before())));
         out.println(Printable.of((dryRun ? "to be  " : "now  ") + text(change.after())));
         proven.forEach((key, check) -> out.println(
-                Printable.of("found there: " + key + ", check value " + check + ", which opens pg_tde's files")));
+                Printable.of("found there: " + key + ", check value " + check + ", which decrypts pg_tde's files")));
         if (withoutProof) {
             out.println("not checked whether the new place has the keys: without them the server will not start");
         }

@@ -24,9 +24,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "checksums",
         description =
-                "Verifies the checksum of every page of every relation in a stopped data directory or a copy, plain and encrypted ones. "
-                        + "Names each file with bad pages and their block numbers, and each that is neither plain nor has a key. "
-                        + "Ends with 4 if there are any, and with 5 if a key is missing.",
+                "Verifies the checksum of every page of every relation in a stopped data directory or a copy, plain and"
+                        + " encrypted ones. Names each file with bad pages and their block numbers, and each that is neither plain nor"
+                        + " has a key. Exits with 4 if there are any, and with 5 if a key is missing.",
         footer = {"tidemark tde checksums $PGDATA", "tidemark tde checksums copy --pg-tde pg_tde --json"})
 final class TdeChecksumsCommand implements Verb {
     private static final int MOST_SPANS = 10;
@@ -44,7 +44,7 @@ final class TdeChecksumsCommand implements Verb {
     @Mixin
     TdeKeysOption keys = new TdeKeysOption();
 
-    @Option(names = "--json", description = "Report as one JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override
@@ -95,7 +95,7 @@ final class TdeChecksumsCommand implements Verb {
             case PLAIN_UNDER_KEY ->
                 "pg_tde has a key for it, but " + fault.badPages() + " of " + fault.pages()
                         + " pages are plain, blocks " + blocks(fault);
-            case DAMAGED_KEY -> "none of its " + fault.pages() + " pages opens: " + fault.problem();
+            case DAMAGED_KEY -> "none of its " + fault.pages() + " pages can be decrypted: " + fault.problem();
             case CUT -> "ends within a page";
             case CLOSED -> "encrypted, and not checked: " + fault.problem();
         };

@@ -5,7 +5,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "tde",
         header = "Shows and decrypts pg_tde's own files.",
-        description = "pg_tde's own files and the data that it encrypts, on the server's host or any other.",
+        description =
+                "Inspects and decrypts pg_tde's key files and the data that it encrypts, on the server's host or any other.",
         subcommands = {
             TdeKeysCommand.class,
             TdeProvidersCommand.class,

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "decrypt-relation",
         description =
-                "Decrypts one file of a table, index or sequence that pg_tde has encrypted. The checksum of each page is verified "
-                        + "before anything is written. Ends with 4 if pages are damaged or the file belongs to another relation, and with 5 if its key "
-                        + "is missing.",
+                "Decrypts one file of a table, index or sequence that pg_tde has encrypted. The checksum of each page is"
+                        + " verified before anything is written. Exits with 4 if pages are damaged or the file belongs to another"
+                        + " relation, and with 5 if its key is missing.",
         footer = {
             "tidemark tde decrypt-relation data/base/5/16432 --pg-tde data/pg_tde --output 16432.plain",
             "tidemark tde decrypt-relation f --path base/5/16432_fsm.1 --pg-tde pg_tde > plain"
@@ -67,7 +67,7 @@ final class TdeDecryptRelationCommand implements Verb {
         String where = path;
         Optional<RelationSegment> found = where == null ? ofItsPlace(given) : at(where);
         return found.orElseThrow(() -> new UsageError(
-                (where == null ? "where " + given + " lies" : "'" + where + "'")
+                (where == null ? "where " + given + " is" : "'" + where + "'")
                         + " does not say which relation's file it is",
                 "--path base/5/16432, as it was in the data directory"));
     }

@@ -13,9 +13,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "decrypt-wal",
         description =
-                "Decrypts a WAL segment that a server with pg_tde wrote, for pg_waldump and other tools. Each page and each record "
-                        + "is checked before anything is written. Ends with 4 if it is damaged or these are another server's keys, and with 5 "
-                        + "if a key is missing or wrong.",
+                "Decrypts a WAL segment that a server with pg_tde wrote, for pg_waldump and other tools. Each page and each"
+                        + " record is checked before anything is written. Exits with 4 if it is damaged or these are another server's"
+                        + " keys, and with 5 if a key is missing or wrong.",
         footer = {
             "tidemark tde decrypt-wal 00000001000000000000000A --pg-tde pg_tde --output plain",
             "tidemark tde decrypt-wal f --name 00000001000000000000000A --pg-tde pg_tde > plain"

@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "keys",
         description =
-                "Lists the key files of a pg_tde directory: which principal key opens each, whether it can be fetched, what its check value "
-                        + "is, how many relations have a key, and which WAL is encrypted. Shows no key. Ends with 5 if a "
-                        + "principal key is missing or wrong, and with 4 if a file is damaged.",
+                "Lists the key files of a pg_tde directory: which principal key decrypts each, whether it can be fetched, what"
+                        + " its check value is, how many relations have a key, and which WAL is encrypted. Shows no key. Exits with 5 if"
+                        + " a principal key is missing or wrong, and with 4 if a file is damaged.",
         footer = {"tidemark tde keys $PGDATA/pg_tde", "tidemark tde keys pg_tde --keyring keyring.per --json"})
 final class TdeKeysCommand implements Verb {
     @Mixin

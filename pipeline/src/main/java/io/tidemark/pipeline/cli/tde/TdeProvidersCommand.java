@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "providers",
         description =
-                "Lists the key providers in a pg_tde directory, with their options, and the principal keys that its files need from "
-                        + "each. Ends with 5 if one of these is missing or wrong, and with 4 if a file is damaged.",
+                "Lists the key providers in a pg_tde directory, with their options, and the principal keys that its files need"
+                        + " from each. Exits with 5 if one of these is missing or wrong, and with 4 if a file is damaged.",
         footer = {
             "tidemark tde providers $PGDATA/pg_tde",
             "tidemark tde providers pg_tde --key-provider vault=ours --json"

@@ -12,11 +12,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "restore-encrypt",
-        description =
-                "Takes plain WAL from another restore command and encrypts it with the server's keys, in place of "
-                        + "pg_tde_restore_encrypt and with its arguments. The command writes into a pipe. Ends with 1, which makes PostgreSQL end "
-                        + "its recovery, only if the command has failed by itself and has written nothing. Ends with 205, which stops the server, after "
-                        + "any other failure.",
+        description = "Takes plain WAL from another restore command and encrypts it with the server's keys. It replaces"
+                + " pg_tde_restore_encrypt, and takes the same arguments. The command writes into a pipe. Exits with 1, which"
+                + " makes PostgreSQL end its recovery, only if the command has failed by itself and has written nothing. Exits"
+                + " with 205, which stops the server, after any other failure.",
         footer = {"restore_command = 'tidemark tde restore-encrypt %%f %%p \"cp /archive/%%%%f %%%%p\"'"})
 final class TdeRestoreEncryptCommand implements Verb {
     @Mixin

@@ -20,7 +20,7 @@ import reactor.core.scheduler.Scheduler;
  * question.
  */
 public final class Confirmation {
-    private static final String HINT = "say --yes to do what the plan says, or --dry-run to see it only";
+    private static final String HINT = "add --yes to do what the plan says, or --dry-run to see it only";
 
     private final PrintStream question;
     private final @Nullable InputStream person;

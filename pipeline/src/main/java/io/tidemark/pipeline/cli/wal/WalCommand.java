@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
         name = "wal",
         header = "Finds events in archived WAL, lists gaps, and shows records.",
         description =
-                "Archived WAL: find events, list missing segments, show records, and decrypt segments that were stored while pg_tde's key was not available.",
+                "Finds events in the archived WAL, lists missing segments, shows records, and decrypts segments that were"
+                        + " stored while pg_tde's key was not available.",
         subcommands = {WalFindCommand.class, WalGapsCommand.class, WalInspectCommand.class, WalConvertCommand.class})
 public final class WalCommand {
     /** Returns the operation for the options {@code --repository} and {@code --system-identifier}, which the subcommands share. */

@@ -36,7 +36,7 @@ final class WalConvertCommand implements Verb {
     @Option(names = "--dry-run", description = "Only show how many there are; change nothing.")
     boolean dryRun;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override
@@ -66,7 +66,7 @@ final class WalConvertCommand implements Verb {
         if (closed > 0) {
             throw new KeysFailed(
                     closed + (closed == 1 ? " segment" : " segments")
-                            + " could not be opened; all others were converted",
+                            + " could not be decrypted; all others were converted",
                     "run the command again when pg_tde's principal key is available; `tidemark check` shows why it is not");
         }
         return ExitCode.DONE;
@@ -87,9 +87,9 @@ final class WalConvertCommand implements Verb {
     private List<String> text(ConvertReport report) {
         List<String> lines = new ArrayList<>();
         lines.add("repository \"" + report.repository() + "\"" + (dryRun ? ", nothing was converted" : ""));
-        lines.add("  as found      " + report.asFound());
+        lines.add("  encrypted     " + report.asFound());
         lines.add((dryRun ? "  to convert    " : "  converted     ") + report.converted());
-        named(lines, "  STILL CLOSED  ", report.closed(), report.closedCount());
+        named(lines, "  NO KEY        ", report.closed(), report.closedCount());
         named(lines, "  DAMAGED       ", report.problems(), report.problemCount());
         return lines;
     }

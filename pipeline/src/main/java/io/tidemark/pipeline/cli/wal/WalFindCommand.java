@@ -43,7 +43,7 @@ final class WalFindCommand implements Verb {
     @Nullable
     String system;
 
-    @Option(names = "--json", description = "One JSON object.")
+    @Option(names = "--json", description = "Print one JSON object.")
     boolean json;
 
     @Override

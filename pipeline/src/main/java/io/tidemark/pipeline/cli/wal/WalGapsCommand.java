@@ -40,7 +40,7 @@ final class WalGapsCommand implements Verb {
     @Nullable
     String system;
 
-    @Option(names = "--json", description = "One JSON object a repository and line.")
+    @Option(names = "--json", description = "Print one line of JSON for each repository.")
     boolean json;
 
     @Override

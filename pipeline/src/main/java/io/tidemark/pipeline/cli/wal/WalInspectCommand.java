@@ -76,18 +76,18 @@ final class WalInspectCommand implements Verb {
     @Nullable
     String relation;
 
-    @Option(names = "--from", paramLabel = "LSN", description = "Only records that begin here or later.")
+    @Option(names = "--from", paramLabel = "LSN", description = "Only records that begin at or after this LSN.")
     @Nullable
     String from;
 
-    @Option(names = "--to", paramLabel = "LSN", description = "Only records that begin before.")
+    @Option(names = "--to", paramLabel = "LSN", description = "Only records that begin before this LSN.")
     @Nullable
     String to;
 
-    @Option(names = "--statistics", description = "How many records there are of each kind, and their bytes.")
+    @Option(names = "--statistics", description = "Show the number and the size of the records of each kind.")
     boolean statistics;
 
-    @Option(names = "--json", description = "One JSON object a line.")
+    @Option(names = "--json", description = "Print one line of JSON for each record.")
     boolean json;
 
     @Override

@@ -202,7 +202,7 @@ final class WalRecordText {
             return setting.setting().name().toLowerCase(Locale.ROOT);
         }
         return data instanceof XlogData.OverwriteContrecord given
-                ? "the record at " + given.overwritten() + " was cut by a crash"
+                ? "the record at " + given.overwritten() + " was truncated by a crash"
                 : "";
     }
 

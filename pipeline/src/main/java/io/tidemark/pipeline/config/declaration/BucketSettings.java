@@ -45,8 +45,8 @@ public final class BucketSettings {
             new SettingType.Endpoint(),
             null,
             Disclosure.OPEN,
-            "The address of a store that is not Amazon's. With http, anybody who listens on the network sees the names of objects"
-                    + " and their sealed content.",
+            "The address of a store that is not Amazon's. With http, anybody who listens on the network sees the names of"
+                    + " objects and their encrypted content.",
             "https://s3.example.com:9000");
 
     public static final Setting<Addressing> ADDRESSING = new Setting<>(

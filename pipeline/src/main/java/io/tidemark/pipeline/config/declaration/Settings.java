@@ -62,9 +62,9 @@ public final class Settings {
                     new Choice.Word<>("off", TdeSettings.State.OFF))),
             "auto",
             Disclosure.OPEN,
-            "Whether Tidemark looks for pg_tde in the data directory. `auto`: if the directory contains pg_tde's keys, Tidemark decrypts"
-                    + " WAL and pages with them, checks and compresses them, and stores them sealed. `off`: Tidemark treats WAL and pages as plain;"
-                    + " it then refuses encrypted WAL.",
+            "Whether Tidemark looks for pg_tde in the data directory. `auto`: if the directory contains pg_tde's keys,"
+                    + " Tidemark decrypts WAL and pages with them, checks and compresses them, and stores them encrypted with the"
+                    + " repository's keys. `off`: Tidemark treats WAL and pages as plain; it then refuses encrypted WAL.",
             "auto");
 
     public static final Setting<String> TDE_PROVIDER = new Setting<>(
@@ -131,7 +131,7 @@ public final class Settings {
             new SettingType.NameText("a provider under keys.provider"),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "A key that can open the repository's keyset, by its provider. If the provider has several keys, `key` says which one.",
+            "A key that can decrypt the repository's keyset, by its provider. If the provider has several keys, `key` says which one.",
             "box");
 
     public static final Setting<String> RECIPIENT_KEY = new Setting<>(
@@ -165,8 +165,8 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "The private half of the recovery key, taken out of its safe. It opens the keyset if the repository keys are lost. Give it on the"
-                    + " command line of a restore; it works only together with cluster.<name>.root.",
+            "The private half of the recovery key, taken out of its safe. It decrypts the keyset if the repository keys"
+                    + " are lost. Give it on the command line of a restore; it works only together with cluster.<name>.root.",
             "/run/safe/recovery.pem");
 
     public static final Setting<SecretReference> RECOVERY_PASSPHRASE = new Setting<>(
@@ -182,11 +182,12 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.OPEN,
-            "A directory where this host remembers three things between commands: the newest generation of the keyset that it has used, so"
-                    + " that nothing is sealed with an older one if a repository is rolled back; the repositories that accept its cluster, so that"
-                    + " archiving a segment needs no listing; and that the principal key of pg_tde cannot be reached, so that for a minute the next"
-                    + " segments do not wait for it as long as the first one did. Without it, tidemark in $XDG_STATE_HOME or in ~/.local/state. If"
-                    + " the directory cannot be written, archiving still works, but lists the repository each time.",
+            "A directory where this host remembers three things between commands: the newest generation of the keyset that"
+                    + " it has used, so that nothing is encrypted with an older one if a repository is rolled back; the repositories"
+                    + " that accept its cluster, so that archiving a segment needs no listing; and that the principal key of pg_tde"
+                    + " cannot be reached, so that for a minute the next segments do not wait for it as long as the first one did."
+                    + " Without it, tidemark in $XDG_STATE_HOME or in ~/.local/state. If the directory cannot be written, archiving"
+                    + " still works, but lists the repository each time.",
             "/var/lib/postgresql/tidemark-state");
 
     public static final Setting<Duration> CACHE_LIFETIME = new Setting<>(
@@ -271,8 +272,8 @@ public final class Settings {
             new SettingType.Size("256KiB", "64MiB"),
             "8MiB",
             Disclosure.OPEN,
-            "The most that a restore reads from a pack in one request. A pack is an object with the data of many files; data that lies side"
-                    + " by side there is fetched together. Small files are read 256KiB at a time.",
+            "The most that a restore reads from a pack in one request. A pack is an object with the data of many files;"
+                    + " data that is adjacent there is fetched together. Small files are read 256KiB at a time.",
             "16MiB");
 
     public static final Setting<Integer> RESTORE_PARALLEL = new Setting<>(

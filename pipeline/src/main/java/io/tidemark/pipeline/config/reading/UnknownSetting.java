@@ -23,7 +23,7 @@ final class UnknownSetting {
             return one.key() + " is not a setting itself; below it stands a name that you choose, and below that: "
                     + String.join(", ", Settings.below(with(key, key.size(), "name")));
         }
-        String colon = YamlProblem.isGlued(one.text()) ? "a blank is missing after the colon; " : "";
+        String colon = YamlProblem.isGlued(one.text()) ? "a space is missing after the colon; " : "";
         return colon + one.key() + " is not a setting itself; below it: " + String.join(", ", below);
     }
 

@@ -28,7 +28,7 @@ record YamlProblem(int line, String what) {
             }
         }
         if (said.contains("TAB")) {
-            return new YamlProblem(line, "is not valid YAML: a tab indents the line: type blanks");
+            return new YamlProblem(line, "is not valid YAML: a tab indents the line: use spaces");
         }
         if (!said.equals(MISPLACED)) {
             return new YamlProblem(line, "is not valid YAML: " + said);
@@ -36,7 +36,7 @@ record YamlProblem(int line, String what) {
         for (int i = last - 1; i >= 0; i--) {
             String content = ForeignEncoding.withoutComment(lines[i]).strip();
             if (isGlued(content)) {
-                return new YamlProblem(i + 1, "is not valid YAML: a blank is missing after the colon of a key");
+                return new YamlProblem(i + 1, "is not valid YAML: a space is missing after the colon of a key");
             }
             if (i < last - 1 && !content.isEmpty()) {
                 break;
@@ -49,7 +49,7 @@ record YamlProblem(int line, String what) {
 
     /** Describes a character, copied from a web page, that stands where YAML needs a blank, a quote or a hyphen. */
     static String copied(String stray) {
-        return "has " + stray + ", as text from a web page has it: type the blanks and quotes anew";
+        return "has " + stray + ", as text from a web page has it: retype the spaces and quotes";
     }
 
     /** Returns whether a blank is missing after the colon, as in {@code node:a}. YAML reads this as one word. */

@@ -153,7 +153,7 @@ final class ArchiveLine implements Disposable {
 
     private static void giveUp(Passage passage) {
         passage.running.dispose();
-        var unused = passage.end.tryEmitError(new CancellationException(passage.name + " is archived anew"));
+        var unused = passage.end.tryEmitError(new CancellationException(passage.name + " is archived again"));
     }
 
     private Mono<Void> afterThoseBefore(String name) {

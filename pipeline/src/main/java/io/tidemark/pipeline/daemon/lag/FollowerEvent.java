@@ -13,7 +13,7 @@ final class FollowerEvent {
             new EventKind("TM-FOL-003", Severity.WARN, "an object could not be copied to an optional repository");
     /** Reported only for the metrics, which count it. */
     static final EventKind COPIED =
-            new EventKind("TM-FOL-004", Severity.DEBUG, "an optional repository got what it lacked");
+            new EventKind("TM-FOL-004", Severity.DEBUG, "an optional repository received its missing files");
 
     private FollowerEvent() {}
 }

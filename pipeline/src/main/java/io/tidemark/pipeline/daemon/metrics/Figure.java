@@ -10,7 +10,7 @@ enum Figure {
     PROCESS_START("process_start_time_seconds", "when the process started, in seconds since 1970"),
     PROCESS_MEMORY("process_resident_memory_bytes", "memory that the process takes of the machine"),
 
-    WAL_READABLE("tidemark_wal_readable", "1 where pg_wal could be read the last time, else 0", "cluster"),
+    WAL_READABLE("tidemark_wal_readable", "1 if pg_wal could be read the last time, else 0", "cluster"),
     WAL_ARCHIVER(
             "tidemark_wal_archiver_running",
             "1 if the primary has an archiver process, 0 if archive_mode is off; missing on a standby, and if the server's processes cannot be seen",
@@ -19,7 +19,7 @@ enum Figure {
     WAL_WAITING_BYTES("tidemark_wal_waiting_bytes", "bytes of the segments among these", "cluster"),
     WAL_OLDEST(
             "tidemark_wal_oldest_waiting_seconds",
-            "how long the oldest of these has waited; 0 where none waits",
+            "how long the oldest of these has waited; 0 if none waits",
             "cluster"),
     WAL_WRITTEN("tidemark_wal_written_bytes_total", "WAL that the server has finished, in whole segments", "cluster"),
     WAL_FREE("tidemark_wal_disk_free_bytes", "free space on pg_wal's file system", "cluster"),
@@ -27,7 +27,7 @@ enum Figure {
     WAL_LASTS(
             "tidemark_wal_disk_lasts_seconds",
             "how long that space would last if nothing were archived any more, at the pace of the last ten minutes;"
-                    + " missing where nothing is written",
+                    + " missing if nothing is written",
             "cluster"),
 
     WAL_SLOT(
@@ -42,7 +42,7 @@ enum Figure {
     ARCHIVED_FILES("tidemark_archived_files_total", "files that the repository took", "cluster", "repository"),
     ARCHIVED_BYTES(
             "tidemark_archived_bytes_total",
-            "bytes of these: as they lay in pg_wal, or sealed where an optional repository follows the others",
+            "bytes of these: as they were in pg_wal, or as stored if an optional repository follows the others",
             "cluster",
             "repository"),
     LAST_SUCCESS(
@@ -93,7 +93,7 @@ enum Figure {
     JOB_FAILURES("tidemark_job_failures_total", "how often the job failed without a result", "cluster", "command"),
     JOB_GOOD(
             "tidemark_job_success",
-            "1 where the last run of the job was good, or there was none yet, else 0",
+            "1 if the last run of the job was good, or there was none yet, else 0",
             "cluster",
             "command"),
     BACKUPS("tidemark_backups", "backups from which a restore to the newest moment can begin", "cluster", "repository"),
@@ -114,7 +114,7 @@ enum Figure {
             "repository"),
     GAPS(
             "tidemark_wal_gaps",
-            "how often WAL is missing behind the latest moment, although newer WAL is stored",
+            "how often WAL is missing after the latest moment, although newer WAL is stored",
             "cluster",
             "repository"),
     DAMAGED(
@@ -129,7 +129,7 @@ enum Figure {
             "repository"),
     REHEARSAL_GOOD(
             "tidemark_rehearsal_success",
-            "1 where the last rehearsal from the repository has passed, else 0; missing where there was none",
+            "1 if the last rehearsal from the repository has passed, else 0; missing if there was none",
             "cluster",
             "repository"),
     REHEARSAL_LAST("tidemark_rehearsal_last_timestamp_seconds", "when that rehearsal ended", "cluster", "repository"),
@@ -145,7 +145,7 @@ enum Figure {
             "repository"),
     REHEARSAL_RPO(
             "tidemark_rehearsal_rpo_seconds",
-            "how old its newest commit was; missing where it had another target than the end of the WAL",
+            "how old its newest commit was; missing if it had another target than the end of the WAL",
             "cluster",
             "repository"),
     REPOSITORY_FREE(
@@ -155,14 +155,10 @@ enum Figure {
             "repository"),
     SURVEY_SUCCESS(
             "tidemark_survey_success",
-            "1 where the repository could be looked into the last time, else 0: then the figures about backups are old",
+            "1 if the repository could be read the last time, else 0: then the metrics about backups are old",
             "cluster",
             "repository"),
-    SURVEY_TIME(
-            "tidemark_survey_last_timestamp_seconds",
-            "when the repository was last looked into",
-            "cluster",
-            "repository"),
+    SURVEY_TIME("tidemark_survey_last_timestamp_seconds", "when the repository was last read", "cluster", "repository"),
 
     EXPIRY(
             "tidemark_expiry_timestamp_seconds",

@@ -178,7 +178,7 @@ final class StandingText {
             more(
                     "problem",
                     "cannot be read: " + repository.problem()
-                            + (surveyed == null ? "" : "; the facts about backups are " + ago(surveyed) + " old"));
+                            + (surveyed == null ? "" : "; the data about backups is " + ago(surveyed) + " old"));
         }
     }
 
@@ -207,7 +207,7 @@ final class StandingText {
                 span.backups() + ", the last one ended at " + at(last)
                         + (tooOld ? ": it should be at most " + WaitingWal.time(allowedAge) + " old" : ""),
                 tooOld ? Tone.PROBLEM : Tone.PLAIN));
-        more("restore", "to any moment from " + at(span.from()) + " to " + at(span.until()));
+        more("restore", "to any point in time from " + at(span.from()) + " to " + at(span.until()));
         if (span.gaps() > 0) {
             more("gaps", "WAL after that is missing, although newer WAL is stored: run 'tidemark backup' now");
         }

@@ -60,7 +60,7 @@ public final class CallFormat {
             environment.putIfAbsent(variable.substring(0, equals), variable.substring(equals + 1));
         }
         if (bytes.hasRemaining()) {
-            throw new UsageError("the call goes on behind its last variable");
+            throw new UsageError("the call has more bytes after its last variable");
         }
         return new Call(installation, workingDirectory, place, process, arguments, environment);
     }

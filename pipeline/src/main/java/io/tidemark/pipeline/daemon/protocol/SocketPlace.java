@@ -101,8 +101,7 @@ public record SocketPlace(Path directory) {
         } catch (IOException e) {
             throw new UsageError(
                     "cannot make the directory of the daemon's socket, " + directory + ": " + e,
-                    "let this user write there, or set TIDEMARK_KEYS__MEMORY to a directory of his, for PostgreSQL as"
-                            + " well",
+                    "let this user write there, or set TIDEMARK_KEYS__MEMORY to a directory that this user owns, for PostgreSQL as well",
                     e);
         }
         requireOwn();
@@ -138,9 +137,9 @@ public record SocketPlace(Path directory) {
                     return Integer.parseInt(line.split("\t", -1)[2]);
                 }
             }
-            throw new UsageError("/proc/self/status does not tell who runs this");
+            throw new UsageError("/proc/self/status does not show which user runs this process");
         } catch (IOException e) {
-            throw new UsageError("cannot read /proc/self/status, which tells who runs this: " + e, e);
+            throw new UsageError("cannot read /proc/self/status, which shows the user of this process: " + e, e);
         }
     }
 

@@ -19,11 +19,11 @@ final class ScheduleEvent {
             "TM-SCH-007", Severity.WARN, "expired backups or WAL could not be removed; the next backup tries again");
 
     static final EventKind JOB_BEGUN = new EventKind("TM-SCH-008", Severity.INFO, "a scheduled job begins");
-    static final EventKind JOB_DONE = new EventKind("TM-SCH-009", Severity.INFO, "a scheduled job has ended well");
+    static final EventKind JOB_DONE = new EventKind("TM-SCH-009", Severity.INFO, "a scheduled job has succeeded");
     static final EventKind JOB_FAILED =
             new EventKind("TM-SCH-010", Severity.ERROR, "a scheduled job failed; it is tried again");
     static final EventKind JOB_FAULTY =
-            new EventKind("TM-SCH-011", Severity.ERROR, "a scheduled job has found a fault");
+            new EventKind("TM-SCH-011", Severity.ERROR, "a scheduled job has found a problem");
     static final EventKind JOB_REMARK =
             new EventKind("TM-SCH-012", Severity.WARN, "a scheduled job could not do all of its work");
 

@@ -20,6 +20,7 @@ public final class Console {
     private static final String START_OF_LINE = "\r\033[K";
 
     private final PrintStream out;
+    private final PrintStream text;
     private final PrintStream err;
     private final Verbosity verbosity;
     private final Sink outSink;
@@ -41,9 +42,15 @@ public final class Console {
     public Console(PrintStream out, Sink outSink, PrintStream err, Sink errSink, Verbosity verbosity) {
         this.out = out;
         this.outSink = outSink;
-        this.err = err;
+        this.text = forPeople(out, outSink);
+        this.err = forPeople(err, errSink);
         this.errSink = errSink;
         this.verbosity = verbosity;
+    }
+
+    /** Wraps lines only on a terminal. Scripts and PostgreSQL's log get each message in one line, where grep finds it. */
+    private static PrintStream forPeople(PrintStream stream, Sink sink) {
+        return sink == Sink.OTHER ? stream : WrappedLines.around(stream);
     }
 
     /** Returns the streams of this process. */
@@ -83,8 +90,14 @@ public final class Console {
         }
     }
 
+    /** Returns standard output for data, which is printed as it is. */
     public PrintStream out() {
         return out;
+    }
+
+    /** Returns standard output for sentences. On a terminal, it breaks long lines, as {@link #err} and {@link #report} do. */
+    public PrintStream text() {
+        return text;
     }
 
     public PrintStream err() {
@@ -94,11 +107,11 @@ public final class Console {
     /**
      * Returns the stream for a command's report of what it has done. With {@code --quiet}, a success is not reported, since
      * cron sends a mail for every line, and anything else goes to standard error. Output that the user has asked for, such as
-     * that of {@code info}, {@code --json} and {@code --dry-run}, goes to {@link #out}.
+     * that of {@code info}, {@code --json} and {@code --dry-run}, goes to {@link #out} or {@link #text}.
      */
     public PrintStream report(Weight weight) {
         if (verbosity != Verbosity.QUIET) {
-            return out;
+            return text;
         }
         return weight == Weight.GOOD
                 ? new PrintStream(OutputStream.nullOutputStream(), /* autoFlush= */ false, StandardCharsets.UTF_8)

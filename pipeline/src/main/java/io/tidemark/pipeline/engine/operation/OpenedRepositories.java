@@ -64,8 +64,9 @@ public record OpenedRepositories(List<Repository> all) implements AutoCloseable 
     private void add(Repository repository) {
         if (!all.isEmpty()
                 && !all.get(0).marker().cluster().equals(repository.marker().cluster())) {
-            String text = repository + " is of cluster " + repository.marker().cluster() + ", " + all.get(0) + " of "
-                    + all.get(0).marker().cluster();
+            String text =
+                    repository + " belongs to cluster " + repository.marker().cluster() + ", " + all.get(0) + " to "
+                            + all.get(0).marker().cluster();
             repository.close();
             throw new IntegrityFailed(text, "one of the configured directories belongs to another cluster");
         }

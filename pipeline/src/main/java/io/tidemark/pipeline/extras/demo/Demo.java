@@ -136,7 +136,7 @@ public final class Demo {
         cluster.makeKeys();
         output.command("tidemark init");
         output.quote(sheetsFacts(cluster.init()));
-        output.say("two keys open it: one from a file, for every day, and a recovery key for the safe");
+        output.say("two keys decrypt it: one from a file, for every day, and a recovery key for the safe");
     }
 
     /** Returns the facts of the recovery sheet, without the advice below them. */
@@ -170,7 +170,7 @@ public final class Demo {
         output.quote(cluster.mustSucceed("backup", "--checkpoint", "fast"));
         Duration took = output.since(begin);
         output.say(fill(
-                "%s of files became %s in the repository, compressed and sealed, in %s (%s, the start of Java included)",
+                "%s of files became %s in the repository, compressed and encrypted, in %s (%s, the start of Java included)",
                 mebibytes(files), mebibytes(cluster.repositoryBytes() - stored), seconds(took), rate(files, took)));
     }
 

@@ -84,7 +84,7 @@ final class EncryptedDemo {
     }
 
     private void backUp() {
-        output.chapter("A base backup: opened in memory, checked, compressed, sealed");
+        output.chapter("A base backup: decrypted in memory, checked, compressed, encrypted again");
         output.command("tidemark backup --from-directory data");
         output.quote(cluster.mustSucceed(
                 "backup", "--from-directory", cluster.server().dataDirectory().toString()));
@@ -119,7 +119,7 @@ final class EncryptedDemo {
         cluster.server().stop();
         files.deleteDataAndKeys();
         output.say("the data directory is gone, and so is the key ring with pg_tde's principal key");
-        output.say("what is left: the repository, and the key that opens it");
+        output.say("what is left: the repository, and the key that decrypts it");
     }
 
     private void restore() {

@@ -143,7 +143,7 @@ public final class KeyCreation {
     /** The failure if the server says that the name exists, although the search did not show it. */
     private static RefusedForSafety taken(String name, KeysFailed refused) {
         return new RefusedForSafety(
-                "the server takes no second key named \"" + name + "\", and nothing was made: " + refused.getMessage(),
+                "the server refuses a second key named \"" + name + "\", and nothing was made: " + refused.getMessage(),
                 "the first one belongs to another owner, was destroyed, or was made at this moment: `tidemark kmip locate"
                         + " --name " + name + "` shows it if we may see it. Choose another name");
     }

@@ -50,7 +50,7 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
             throw new RefusedForSafety(
                     command + " of " + key.id()
                             + ": it was left over when several hosts made a key at once, and a keyset may need it",
-                    "say --unused if `tidemark keys status` shows its identifier in no repository");
+                    "add --unused if `tidemark keys status` shows its identifier in no repository");
         }
     }
 
@@ -64,14 +64,14 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
         } catch (KeysFailed failure) {
             throw new RefusedForSafety(
                     what + "whether it is " + described
-                            + ", which opens repositories of this configuration, cannot be told: "
+                            + ", which decrypts repositories of this configuration, cannot be determined: "
                             + failure.getMessage(),
                     "try again when that provider answers, or take the key out of keys.recipients",
                     failure);
         }
         if (same) {
             throw new RefusedForSafety(
-                    what + described + " opens repositories of this configuration",
+                    what + described + " decrypts repositories of this configuration",
                     "remove it from keys.recipients and run `tidemark keys rotate`; older generations of the keyset still need it");
         }
     }

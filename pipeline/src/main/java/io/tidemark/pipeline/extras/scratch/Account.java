@@ -59,7 +59,7 @@ public record Account(int uid, List<String> prefix) {
         try {
             return (Integer) Files.getAttribute(path, "unix:uid");
         } catch (IOException e) {
-            throw new PostgresFailed("cannot tell who owns " + path, e);
+            throw new PostgresFailed("cannot determine the owner of " + path, e);
         }
     }
 }

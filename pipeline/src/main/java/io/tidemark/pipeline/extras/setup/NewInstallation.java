@@ -152,7 +152,7 @@ public final class NewInstallation {
         if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
             String user = System.getProperty("user.name");
             throw new UsageError(
-                    "user " + user + " may not write into " + directory,
+                    "user " + user + " may not write to " + directory,
                     "sudo install -d -m 0700 -o " + ShellWord.of(user) + " " + ShellWord.of(directory.toString()));
         }
     }

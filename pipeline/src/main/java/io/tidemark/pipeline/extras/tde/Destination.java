@@ -69,7 +69,8 @@ public interface Destination {
 
         private String temporaryName() {
             if (existing == Existing.REFUSED && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new RefusedForSafety(file + " exists: nothing is replaced", "name a file that is not there yet");
+                throw new RefusedForSafety(
+                        file + " exists: nothing is replaced", "name a file that does not exist yet");
             }
             byte[] unique = new byte[8];
             random.nextBytes(unique);

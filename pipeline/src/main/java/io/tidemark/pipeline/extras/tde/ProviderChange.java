@@ -70,7 +70,7 @@ public record ProviderChange(
         try {
             changed = file.with(after);
         } catch (IllegalArgumentException tooLong) {
-            throw new UsageError("these options do not fit: " + tooLong.getMessage(), tooLong);
+            throw new UsageError("these options are not valid: " + tooLong.getMessage(), tooLong);
         }
         return new ProviderChange(dataDirectory, found, request.owner(), before, after, changed);
     }

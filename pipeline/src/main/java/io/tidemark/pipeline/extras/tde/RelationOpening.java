@@ -132,8 +132,8 @@ public final class RelationOpening {
             return findings.allBad()
                     ? new IntegrityFailed(
                             "none of the " + findings.pages() + " pages of " + file
-                                    + " opens under the key of relation " + relation.locator(),
-                            "is it the file of another relation? --path says where it lay in its data directory")
+                                    + " can be decrypted with the key of relation " + relation.locator(),
+                            "is it the file of another relation? --path says where it was in its data directory")
                     : badBlocks(findings);
         }
 
@@ -143,7 +143,7 @@ public final class RelationOpening {
                             Reason.ABSENT,
                             "pg_tde has no key for relation " + relation.locator() + ", and no page of " + file
                                     + " is a plain one",
-                            "are the key files from the same time as this file? --path says where the file lay",
+                            "are the key files from the same time as this file? --path says where the file was",
                             null)
                     : badBlocks(findings);
         }

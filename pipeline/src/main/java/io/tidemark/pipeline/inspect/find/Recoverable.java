@@ -26,6 +26,7 @@ import reactor.util.function.Tuples;
  * @param timelines if a restore would ask which timeline is meant, {@code from} and {@code until} are null, and each of these
  *     has its own period
  * @param problem why part of this could not be found out; empty if there was no problem
+ * @param span the same period as {@code check} finds it, with the times of the last backup and the last segment; null if it is not known
  */
 public record Recoverable(
         @Nullable Instant from,
@@ -33,7 +34,8 @@ public record Recoverable(
         @Nullable Instant lastCommit,
         List<LogEvent> restorePoints,
         TimelinesInUse timelines,
-        String problem) {
+        String problem,
+        @Nullable Span span) {
     private static final int MOST_POINTS = 10;
 
     public Recoverable {
@@ -67,10 +69,11 @@ public record Recoverable(
                     last,
                     read.getT3().getT2(),
                     read.getT2(),
-                    "");
+                    "",
+                    span.orElse(null));
         } catch (RuntimeException failure) {
             return new Recoverable(
-                    null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()));
+                    null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()), null);
         }
     }
 }

@@ -148,7 +148,7 @@ final class ManifestKeys {
                 .filter(line -> captured.sound(line.node(), line.capture()).isEmpty())
                 .findFirst()
                 .map(line -> "backup " + (header == null ? "" : header.label()) + " needs capture " + line.capture()
-                        + " of node " + line.node() + ", which is not here or does not open")
+                        + " of node " + line.node() + ", which is missing or cannot be decrypted")
                 .orElse(null);
     }
 

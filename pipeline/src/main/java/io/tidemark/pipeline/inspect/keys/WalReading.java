@@ -114,7 +114,7 @@ final class WalReading {
                 .map(more -> {
                     if (!more.unread().isEmpty()) {
                         throw new IntegrityFailed(name.objectName()
-                                + " has more changes of pg_tde's keys than its facts" + " tell, and cannot be read");
+                                + " has more changes of pg_tde's keys than its metadata lists, and cannot be read");
                     }
                     return Stream.concat(told.changes().stream(), more.changes().stream())
                             .distinct()
@@ -155,7 +155,7 @@ final class WalReading {
                     List.of(),
                     List.of(),
                     object.name() + " was encrypted with keys of capture \"" + capture
-                            + "\", which is not here or does not open");
+                            + "\", which is missing or cannot be decrypted");
         }
         return captured.keepsWalKeys(found)
                 ? new WalFinding(name.segment(), archived, Reading.KEPT_KEYS, List.of(), List.of(), null)

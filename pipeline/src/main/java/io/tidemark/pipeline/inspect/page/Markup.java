@@ -46,7 +46,7 @@ public final class Markup {
     /** Writes the page's own style or script without escaping it. */
     Markup own(String name, String content) {
         if (content.matches("(?s).*[<&].*")) {
-            throw new IllegalArgumentException("a " + name + " that is no XML");
+            throw new IllegalArgumentException("a " + name + " that is not XML");
         }
         out.append('<')
                 .append(name)

@@ -112,7 +112,7 @@ final class TimelinePicture {
                 "role",
                 "img",
                 "aria-label",
-                "Timelines from left to right. The table below has the same facts.");
+                "Timelines from left to right. The table below has the same information.");
         hatch(size);
         ticks(height);
         lanes.forEach(this::fork);

@@ -104,7 +104,7 @@ public final class LogSegment {
             return partial.name();
         }
         throw new UsageError(
-                file + " does not have the name of a WAL segment, which says where in the log its records are",
+                file + " does not have the name of a WAL segment, which says where in the WAL its records are",
                 "give the file its own name: 24 hexadecimal digits");
     }
 

@@ -153,8 +153,8 @@ final class KeyReading {
         if (found.isEmpty() && reference.check() == null && reference.proof() == null) {
             throw new KeysFailed(
                     Reason.UNNAMED,
-                    which.described() + " was found by that name, and the server does not tell us what it is called",
-                    "let the server permit Get Attributes to us: otherwise this may be somebody else's key",
+                    which.described() + " was found by that name, and the server does not return its name",
+                    "allow this client Get Attributes on the server: otherwise this may be somebody else's key",
                     null);
         }
         if (!found.isEmpty() && !found.contains(Attribute.pgTdeNameAsRead(String.valueOf(reference.key())))) {
@@ -176,7 +176,7 @@ final class KeyReading {
         CryptographicAlgorithm algorithm = object.key().algorithm();
         if (object.type() != ObjectType.SYMMETRIC_KEY
                 || algorithm != null && !algorithm.equals(CryptographicAlgorithm.AES)) {
-            throw new KeysFailed(Reason.WRONG, which.described() + " is no AES key", null, null);
+            throw new KeysFailed(Reason.WRONG, which.described() + " is not an AES key", null, null);
         }
         if (material.length() != 16 && material.length() != 32) {
             throw new KeysFailed(

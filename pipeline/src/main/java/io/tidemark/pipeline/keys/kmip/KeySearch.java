@@ -222,7 +222,8 @@ final class KeySearch {
         }
         long tried = candidates.stream().filter(one -> one.check() != null).count();
         return reference.proof() == null
-                ? new KeysFailed(Reason.AMBIGUOUS, there + ", and nothing says which is meant", NAMESAKES_HINT, null)
+                ? new KeysFailed(
+                        Reason.AMBIGUOUS, there + ", and it is not known which one is meant", NAMESAKES_HINT, null)
                 : new KeysFailed(
                         Reason.WRONG,
                         there + "; " + tried + " were tried, and none has signed what it should have",

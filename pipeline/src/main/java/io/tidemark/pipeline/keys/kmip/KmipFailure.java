@@ -39,7 +39,7 @@ public final class KmipFailure {
                 ? new KeysFailed(
                         failure.reason(),
                         String.valueOf(failure.getMessage()),
-                        "`tidemark kmip " + look + "` tells, before anything is tried again",
+                        "`tidemark kmip " + look + "` shows its state; run that before you try again",
                         failure)
                 : failure;
     }

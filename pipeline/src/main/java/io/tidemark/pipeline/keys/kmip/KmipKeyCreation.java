@@ -98,7 +98,7 @@ final class KmipKeyCreation {
     private <T> Mono<T> anothers(KeyReference reference, KmipException taken) {
         return Mono.error(new KeysFailed(
                 Reason.AMBIGUOUS,
-                "the server takes no second " + reference.described() + ", but does not show us the first one: "
+                "the server refuses a second " + reference.described() + ", but does not show us the first one: "
                         + KmipRefusals.said(taken),
                 "the first one belongs to another owner, or was destroyed. Nothing was made: name another key in "
                         + "keys.recipients",
@@ -133,7 +133,7 @@ final class KmipKeyCreation {
                         KmipFailure.reason(refused),
                         KeyReading.identified(reference.key(), own).described() + " was made, and cannot be activated: "
                                 + KmipRefusals.said(refused),
-                        "let the server permit Activate to us, and run the command again: it will use this key",
+                        "allow this client Activate on the server, and run the command again: it will use this key",
                         refused);
     }
 

@@ -17,8 +17,7 @@ final class KmipRefusals {
     private static final int SENSITIVE = 0x16;
     private static final int NOT_EXTRACTABLE = 0x17;
     private static final String LOSS =
-            "everything that only this key opens is lost; another recipient, or the recovery key, still opens "
-                    + "the keyset";
+            "everything that only this key decrypts is lost; another recipient, or the recovery key, still decrypts the keyset";
 
     private final KmipAccess server;
 
@@ -91,8 +90,8 @@ final class KmipRefusals {
         return server.whoAsks()
                 .map(who -> new KeysFailed(
                         Reason.DENIED,
-                        reference.described() + " is denied to us: " + said(failure),
-                        "who asks is " + who + ", the common name of our certificate " + certificate() + "; "
+                        reference.described() + " is denied to this client: " + said(failure),
+                        "the client is " + who + ", the common name of our certificate " + certificate() + "; "
                                 + failure.hint(),
                         failure));
     }
@@ -103,7 +102,7 @@ final class KmipRefusals {
 
     static KeysFailed lost(KeyReference reference, @Nullable Throwable cause) {
         return new KeysFailed(
-                Reason.LOST, reference.described() + " was destroyed: nobody can give it back", LOSS, cause);
+                Reason.LOST, reference.described() + " was destroyed: it cannot be recovered", LOSS, cause);
     }
 
     static KeysFailed late(Throwable timeout, KeyReference reference, long milliseconds) {

@@ -213,7 +213,7 @@ final class ServerCipher {
     private static KeysFailed wrongTag(KeyReference which, KmipException failure) {
         return new KeysFailed(
                 Reason.WRONG,
-                "what is to be decrypted does not verify with " + which.described() + ": " + KmipRefusals.said(failure),
+                "the ciphertext fails authentication with " + which.described() + ": " + KmipRefusals.said(failure),
                 "it was encrypted with another key, or it was changed",
                 failure);
     }
@@ -231,7 +231,7 @@ final class ServerCipher {
                                     Reason.STATE,
                                     which.described() + " does not decrypt in the state " + StateWords.of(state) + ": "
                                             + KmipRefusals.said(denied),
-                                    "another recipient, or the recovery key, still opens the keyset",
+                                    "another recipient, or the recovery key, still decrypts the keyset",
                                     denied));
                         case DESTROYED, DESTROYED_COMPROMISED -> Mono.error(KmipRefusals.lost(which, denied));
                     };

@@ -136,7 +136,7 @@ public final class FileKeyProvider implements KeyProvider {
                     Reason.AMBIGUOUS,
                     place() + " holds " + hits.size() + " keys"
                             + (reference.key() == null ? "" : " of the name \"" + reference.key() + "\"")
-                            + ", with check values " + checks(hits) + ", and nothing says which is meant",
+                            + ", with check values " + checks(hits) + ", and it is not known which one is meant",
                     reference.key() == null
                             ? "name one: " + names(hits)
                             : "pg_tde takes the first one; in a key ring that pg_tde has written, each name is used only once",

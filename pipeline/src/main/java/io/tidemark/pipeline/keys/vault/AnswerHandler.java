@@ -42,7 +42,7 @@ final class AnswerHandler extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (part.decoderResult().isFailure()) {
             fail(unusable(
-                    "the answer of " + where + " is no HTTP",
+                    "the answer of " + where + " is not HTTP",
                     part.decoderResult().cause()));
             return;
         }

@@ -41,14 +41,14 @@ final class VaultRefusals {
             case 412, 473 -> away("Vault is not ready to answer" + said, null);
             case 429 ->
                 away(
-                        "Vault takes no more requests from us now, or is a standby" + said,
+                        "Vault is limiting this client's requests, or is a standby" + said,
                         "`vault list sys/quotas/rate-limit` and `vault status` tell which; a standby needs an active server");
             case 503 ->
                 told != null && told.contains("sealed")
                         ? away("Vault is sealed" + said, "unseal it: `vault operator unseal`")
                         : away(
                                 "Vault is sealed, overloaded or in maintenance" + said,
-                                "`vault status` tells which; a sealed one is opened by `vault operator unseal`");
+                                "`vault status` tells which; if it is sealed, run `vault operator unseal`");
             default -> other(answer, said);
         };
     }
@@ -72,9 +72,8 @@ final class VaultRefusals {
         if (read.isDestroyed()) {
             return failed(
                     Reason.LOST,
-                    reference.described() + " was destroyed: nobody can give this version back",
-                    "everything that only this key opens is lost; another recipient, or the recovery key, still opens "
-                            + "the keyset");
+                    reference.described() + " was destroyed: this version cannot be recovered",
+                    "everything that only this key decrypts is lost; another recipient, or the recovery key, still decrypts the keyset");
         }
         if (read.isDeleted()) {
             return failed(
@@ -110,7 +109,7 @@ final class VaultRefusals {
                 "Vault does not say that " + place.mount()
                         + " is a KV store of version 2, and any other one might replace a key: " + reference.described()
                         + " was not created, and nothing was written",
-                "is the mount right (`vault secrets list -detailed`), and does what stands before Vault let "
+                "is the mount right (`vault secrets list -detailed`), and does the proxy in front of Vault let "
                         + MountVersion.path(place.mount()) + " pass? or create the key yourself: " + byHand(reference));
     }
 

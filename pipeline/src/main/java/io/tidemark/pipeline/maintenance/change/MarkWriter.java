@@ -35,7 +35,7 @@ public record MarkWriter(Compress compress, String tool, Clock clock) {
     public boolean put(Repository repository, ObjectName name, String kind, byte[] content) {
         PutReceipt receipt = await(repository.objects().put(name, body(kind, content, facts -> facts)));
         if (receipt instanceof PutReceipt.Foreign foreign) {
-            throw new IntegrityFailed(name + " in " + repository + " is held by a foreign object: " + foreign.why());
+            throw new IntegrityFailed(name + " in " + repository + " is taken by a corrupt object: " + foreign.why());
         }
         return !(receipt instanceof PutReceipt.Conflict);
     }

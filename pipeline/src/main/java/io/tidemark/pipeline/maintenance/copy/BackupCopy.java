@@ -175,7 +175,7 @@ final class BackupCopy {
                 .put(ObjectNames.intent(system, header.label(), number), body)
                 .ofType(PutReceipt.Foreign.class)
                 .flatMap(foreign -> Mono.error(new IntegrityFailed(
-                        foreign.name() + " in " + route.to + " is held by a foreign object: " + foreign.why())));
+                        foreign.name() + " in " + route.to + " is taken by a corrupt object: " + foreign.why())));
     }
 
     private ObjectName manifest() {

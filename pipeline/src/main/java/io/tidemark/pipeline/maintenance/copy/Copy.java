@@ -144,8 +144,8 @@ public final class Copy {
         if (!ours.equals(theirs)
                 || !from.derivations().rootHex().equals(to.derivations().rootHex())) {
             throw new IntegrityFailed(
-                    from + " is of cluster " + ours + ", " + to + " of " + theirs
-                            + (ours.equals(theirs) ? " by its marker, but of another root key" : ""),
+                    from + " belongs to cluster " + ours + ", " + to + " to " + theirs
+                            + (ours.equals(theirs) ? " by its marker, but with another root key" : ""),
                     "objects are copied within one cluster; `tidemark init` gives a new repository its keyset");
         }
     }

@@ -94,7 +94,7 @@ public record Abandonment(MarkWriter writer) {
         if (systems.size() > 1) {
             throw new UsageError(
                     "several systems have a timeline " + timeline.number() + ": " + systems,
-                    "say which: --system-identifier");
+                    "choose one: --system-identifier");
         }
         return all.stream()
                 .filter(found -> found.system().system().equals(systems.get(0)))

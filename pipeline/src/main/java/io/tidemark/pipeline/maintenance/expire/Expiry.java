@@ -269,7 +269,7 @@ public final class Expiry {
                     Fate.KEPT,
                     List.of(
                             isUnknown
-                                    ? "the manifest of another backup does not open"
+                                    ? "the manifest of another backup cannot be decrypted"
                                     : "no newer backup has all that it needs"),
                     null);
         }

@@ -186,8 +186,8 @@ public final class Initialise {
                 && maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.RECOVERY)) {
             throw new UsageError(
                     "no recovery key is configured: if the repository keys are lost, so is every backup",
-                    "make one with `tidemark keys recovery-key --out FILE` and name its public half with "
-                            + "`- { recovery: FILE.pub }` in keys.recipients; --without-recovery-key goes on without");
+                    "make one with `tidemark keys recovery-key --out FILE` and name its public half with `- { recovery: FILE.pub"
+                            + " }` in keys.recipients; --without-recovery-key continues without one");
         }
     }
 

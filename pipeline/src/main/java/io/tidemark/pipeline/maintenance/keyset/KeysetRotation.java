@@ -178,8 +178,8 @@ public final class KeysetRotation {
             throw new UsageError(
                     "generation " + before.number()
                             + " has a recovery key among its recipients, keys.recipients has none",
-                    "name its public half in keys.recipients; --without-recovery-key goes on without, and then the loss "
-                            + "of the repository keys is the loss of what is sealed from now on");
+                    "name its public half in keys.recipients; --without-recovery-key continues without one, but if the repository"
+                            + " keys are lost then, so are all new backups and WAL");
         }
         if (maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.DAILY)) {
             throw new UsageError(

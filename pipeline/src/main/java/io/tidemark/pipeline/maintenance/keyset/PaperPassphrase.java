@@ -19,8 +19,7 @@ final class PaperPassphrase {
                 throw new UsageError(
                         "the passphrase has a character at position " + (i + 1) + " of " + passphrase.length
                                 + " that is invisible on paper: " + name(one),
-                        "remove it: somebody who types the passphrase from paper would leave it out, and the key would not"
-                                + " open");
+                        "remove it: somebody who types the passphrase from paper would leave it out, and could not decrypt the key");
             }
         }
     }

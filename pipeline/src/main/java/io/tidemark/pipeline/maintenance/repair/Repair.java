@@ -82,7 +82,8 @@ public final class Repair {
             if (backup.state() == State.UNREADABLE) {
                 kept.add(
                         "interrupted backups of system " + system.system(),
-                        "what backup " + backup.label() + " needs is not known, for its manifest does not open");
+                        "what backup " + backup.label()
+                                + " needs is not known, because its manifest cannot be decrypted");
                 return;
             }
         }
@@ -110,7 +111,7 @@ public final class Repair {
             Intent intent = await(UnfinishedBackups.lastIntent(repository.objects(), system, label))
                     .orElse(null);
             if (intent == null) {
-                return "no intent of it opens, so nobody can say whether it still runs";
+                return "none of its intents can be decrypted, so it may still be running";
             }
             if (intent.deadline().isAfter(now)) {
                 return "it may be running until " + intent.deadline();

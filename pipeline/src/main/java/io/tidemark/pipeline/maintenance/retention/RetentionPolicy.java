@@ -144,7 +144,7 @@ public final class RetentionPolicy {
             if (last.containsKey(backup.system())) {
                 reasons.add(
                         backup,
-                        "a clock is wrong: here it is " + words(now) + ", and the last backup is of "
+                        "a clock is wrong: here it is " + words(now) + ", and the last backup is from "
                                 + words(last.get(backup.system()).stopped()));
             }
         }

@@ -50,7 +50,7 @@ final class ConnectionText {
             skipSpace();
             if (at == text.length() || text.charAt(at) != '=') {
                 requirePlain(name);
-                throw new UsageError(WHERE + ": no \"=\" behind the word at character " + (start + 1));
+                throw new UsageError(WHERE + ": no \"=\" after the word at character " + (start + 1));
             }
             requirePlain(name);
             at++;
@@ -92,7 +92,7 @@ final class ConnectionText {
             throw new UsageError(
                     WHERE + ": it has " + stray
                             + " outside of quotes, as text from a web page or a word processor has it",
-                    "type the blank, quote or hyphen anew");
+                    "retype the space, quote or hyphen");
         });
     }
 
@@ -203,7 +203,7 @@ final class ConnectionText {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(out.flip()).toString();
         } catch (CharacterCodingException e) {
-            throw new UsageError(WHERE + ": percent signs hide bytes that are no UTF-8", e);
+            throw new UsageError(WHERE + ": percent signs hide bytes that are not UTF-8", e);
         }
     }
 }

@@ -222,8 +222,8 @@ public final class Conninfo {
         if (file != null && !Files.exists(file)) {
             throw new UsageError(
                     "sslmode=" + mode + ": the file of trusted certificates " + file + " does not exist",
-                    "name the file of your certificate authority (sslrootcert=FILE), or sslrootcert=system for the"
-                            + " system's; where the way to the server is safe, write sslmode=disable");
+                    "name the file of your certificate authority (sslrootcert=FILE), or sslrootcert=system for the system's; if"
+                            + " the network to the server is trusted, write sslmode=disable");
         }
         String keyPassword = get(Keyword.SSLPASSWORD);
         Path certificate = isCertificateSent() ? present(Keyword.SSLCERT, own.resolve("postgresql.crt")) : null;

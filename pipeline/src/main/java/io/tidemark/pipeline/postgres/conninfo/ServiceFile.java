@@ -99,7 +99,7 @@ final class ServiceFile {
         String name = line.substring(0, equals);
         String value = line.substring(equals + 1);
         if (!name.equals(trimmed(name))) {
-            throw new UsageError(where + ": there is a blank before \"=\", which libpq does not take in this file");
+            throw new UsageError(where + ": there is a space before \"=\", which libpq does not take in this file");
         }
         Keyword keyword = Keyword.of(name, where);
         if (keyword == Keyword.SERVICE || keyword == Keyword.SERVICEFILE) {
@@ -108,7 +108,7 @@ final class ServiceFile {
         boolean decorated = !value.equals(trimmed(value)) || value.startsWith("'") || value.startsWith("\"");
         if (decorated && keyword != Keyword.PASSWORD && keyword != Keyword.OPTIONS) {
             throw new UsageError(where + ": " + keyword
-                    + " begins with a blank or a quote, which libpq takes for a part of the value in this file");
+                    + " begins with a space or a quote, which libpq takes for a part of the value in this file");
         }
         values.putIfAbsent(keyword, value);
     }

@@ -188,6 +188,6 @@ public final class MessageReader {
     }
 
     private PostgresFailed violation(String what, @Nullable Throwable cause) {
-        return new PostgresFailed("what came from " + where + " is not PostgreSQL's protocol: " + what, cause);
+        return new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: " + what, cause);
     }
 }

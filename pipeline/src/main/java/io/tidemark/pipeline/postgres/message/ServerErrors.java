@@ -57,7 +57,7 @@ public final class ServerErrors {
             return "create the role: create role " + named("role", message, ROLE) + " login replication";
         }
         return message.toLowerCase(Locale.ROOT).contains("peer")
-                ? "peer authentication wants the role of the operating system's user: say user=, or map it in pg_ident.conf"
+                ? "peer authentication needs the role named like the operating system user: set user=, or map it in pg_ident.conf"
                 : null;
     }
 

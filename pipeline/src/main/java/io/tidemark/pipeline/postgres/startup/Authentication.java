@@ -83,7 +83,7 @@ final class Authentication {
         if (state == State.SCRAM_BEGUN || state == State.SCRAM_ANSWERED || state == State.DONE) {
             throw new PostgresFailed(
                     where + " lets us in without having proved that it knows the password",
-                    "whoever answers there may not be the server");
+                    "the other end may not be the real server");
         }
         state = State.DONE;
         return Optional.empty();
@@ -140,7 +140,7 @@ final class Authentication {
         if (security.isTls() && wanted) {
             throw new PostgresFailed(
                     where + " offers " + mechanisms + " over TLS, but not " + ScramExchange.PLUS
-                            + ": somebody between may have taken it out",
+                            + ": an attacker on the network may have removed it",
                     "connect to the server itself, not to a proxy; or write channel_binding=disable");
         }
         requireNoBinding("SCRAM without TLS");
@@ -173,7 +173,7 @@ final class Authentication {
 
     private void require(State expected) {
         if (state != expected) {
-            throw new PostgresFailed("what came from " + where
+            throw new PostgresFailed("the answer from " + where
                     + " is not PostgreSQL's protocol: an authentication request out of order");
         }
     }
@@ -187,7 +187,7 @@ final class Authentication {
     private void requireNoBinding(String asked) {
         if (login.rules().channelBinding() == ChannelBinding.REQUIRED) {
             throw new PostgresFailed(
-                    where + " asks for " + asked + ", but channel_binding=require wants SCRAM over TLS");
+                    where + " asks for " + asked + ", but channel_binding=require needs SCRAM over TLS");
         }
     }
 

@@ -119,7 +119,7 @@ final class ScramExchange {
         } catch (ScramException | IllegalArgumentException e) {
             throw new PostgresFailed(
                     where + " did not prove that it knows the password of this role: " + e.getMessage(),
-                    "whoever answers there may not be the server",
+                    "the other end may not be the real server",
                     e);
         }
     }
@@ -127,7 +127,7 @@ final class ScramExchange {
     /** The library does not check that a message has all of its parts. */
     private void require(Pattern form, String message) {
         if (!form.matcher(message).matches()) {
-            throw new PostgresFailed("what came from " + where + " is not PostgreSQL's protocol: no message of SCRAM");
+            throw new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: no message of SCRAM");
         }
     }
 }

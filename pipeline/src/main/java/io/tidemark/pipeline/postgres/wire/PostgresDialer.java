@@ -157,7 +157,7 @@ public final class PostgresDialer {
                 "no connection to " + where + ": " + reason,
                 address instanceof InetSocketAddress
                         ? "see whether the server runs and listens there (listen_addresses, port), and whether a firewall is between"
-                        : "see whether the server runs, and has its socket there (unix_socket_directories, port)",
+                        : "check that the server runs, and has its socket there (unix_socket_directories, port)",
                 cause);
     }
 

@@ -74,7 +74,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
     static PostgresFailed tooSlow(String where, Duration time) {
         return new PostgresFailed(
                 "no session at " + where + " within " + time.toSeconds() + " s",
-                "see whether the server and the network between are alive; connect_timeout= gives more time");
+                "check the server and the network; connect_timeout= gives more time");
     }
 
     private ChannelHandlerContext context() {
@@ -175,7 +175,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
                     COPY_DATA,
                     COPY_DONE -> {
                 message.discard();
-                die(new PostgresFailed("what came from " + where + " is not PostgreSQL's protocol: " + message.kind()
+                die(new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: " + message.kind()
                         + " that nobody asked for"));
             }
         }
@@ -323,7 +323,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
         if (lost == null) {
             lost = new PostgresFailed(
                     "the connection to " + where + " was lost" + doing + ": " + reason,
-                    "the server's log says why, unless the network did it",
+                    "the server's log says why, unless the network was the cause",
                     cause);
         }
         drain();
@@ -333,7 +333,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
         abort(new PostgresFailed(
                 "nothing came from " + where + " for " + TimeUnit.NANOSECONDS.toSeconds(exchange.patienceNanos())
                         + " s during " + exchange.attempted(),
-                "see whether the server and the network between are alive, and what pg_stat_activity says"));
+                "check the server and the network, and what pg_stat_activity says"));
     }
 
     /** Cancels the server's work, then closes the connection, which cannot be used after an incomplete exchange. */

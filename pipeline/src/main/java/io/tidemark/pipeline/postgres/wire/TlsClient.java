@@ -85,7 +85,7 @@ public final class TlsClient {
 
     private static String hint(FilesUnusable failure) {
         return failure.found().contains("password")
-                ? "libpq's sslpassword=… opens an encrypted key: it belongs into a service file (~/.pg_service.conf), which"
+                ? "libpq's sslpassword=… decrypts an encrypted key: it belongs in a service file (~/.pg_service.conf), which"
                         + " service=NAME in the connection string names; or name a key that is not encrypted: openssl pkey -in "
                         + failure.host() + " -out FILE"
                 : failure.hint();
@@ -158,7 +158,7 @@ public final class TlsClient {
         }
         if (said.contains("certification path") || said.contains("trust anchor") || said.contains("signature check")) {
             return new PostgresFailed(
-                    attempted + "the certificate was not issued by whom we trust ("
+                    attempted + "the certificate was not issued by a trusted authority ("
                             + (settings.roots() == null ? "the system's authorities" : settings.roots()) + "): " + said,
                     "name the file of the authority that issued it: sslrootcert=FILE",
                     cause);

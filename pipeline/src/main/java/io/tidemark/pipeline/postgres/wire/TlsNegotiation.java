@@ -83,18 +83,18 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         return switch (answer) {
             case 'S' ->
                 new PostgresFailed("the answer of " + where + " to the request for TLS has " + bytes
-                        + " bytes instead of one: somebody on the way may have put them in");
+                        + " bytes instead of one: an attacker on the network may have inserted them");
             case 'N' ->
                 new PostgresFailed(
                         where + " does not speak TLS"
                                 + (tls.isPreferredOnly()
-                                        ? ", and sslmode=prefer goes on without it on the same host only: somebody on the way may have said so"
+                                        ? ", and sslmode=prefer continues without it only on the same host: an attacker on the network may have sent this answer"
                                         : ""),
-                        "set ssl=on at the server; where the way to it is safe, write sslmode=disable");
+                        "set ssl=on at the server; if the network to it is trusted, write sslmode=disable");
             case 'E' ->
                 new PostgresFailed(
                         where
-                                + " answered the request for TLS with an error, which is not shown, for anybody may have sent it",
+                                + " answered the request for TLS with an error, which is not shown, because anybody may have sent it",
                         "see the server's log");
             default ->
                 new PostgresFailed("the answer of " + where + " to the request for TLS is byte 0x"

@@ -78,7 +78,7 @@ public final class BranchChoice {
     public WalBranch along(WalReach wal, Lsn target) {
         WalBranch branch = chosen(wal, target);
         return branch.withNotes(forged.stream()
-                .map(object -> object + " opens under no key: damaged or forged, it was not considered")
+                .map(object -> object + " cannot be decrypted with any key: it is corrupt or forged, and was ignored")
                 .toList());
     }
 

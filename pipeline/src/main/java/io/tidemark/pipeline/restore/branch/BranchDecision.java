@@ -166,7 +166,7 @@ final class BranchDecision {
         return new RefusedForSafety(
                 "no WAL on the way to the target belongs to branch " + names,
                 new BranchText(reading, size).lines(all),
-                "choose one of these, or leave --branch away");
+                "choose one of these, or omit --branch");
     }
 
     /** Returns the contents that cannot be read. It is not known which WAL continued them. */
@@ -190,7 +190,7 @@ final class BranchDecision {
                 throw new IntegrityFailed(
                         "WAL " + piece.level().file() + " on the way to the target cannot be used: "
                                 + damage.getMessage(),
-                        "what lies before can be restored: --lsn with a position before "
+                        "you can restore to an earlier point: --lsn with a position before "
                                 + piece.level().start(),
                         damage);
             }

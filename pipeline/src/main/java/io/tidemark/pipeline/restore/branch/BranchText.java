@@ -41,8 +41,8 @@ final class BranchText {
                         + fork.level().file() + " (" + fork.level().start()
                         + ") on: a server was set back in time, as by a snapshot of its machine, or two servers wrote one timeline",
                 lines,
-                "choose the branch whose rows you want, as a whole: --branch with one of these names; each can be restored into a"
-                        + " directory of its own and compared. What lies before is the same in all: --lsn with a position before "
+                "choose the branch whose rows you want, as a whole: --branch with one of these names; each can be restored"
+                        + " into a directory of its own and compared. Earlier WAL is the same in all of them: --lsn with a position before "
                         + fork.level().start());
     }
 

@@ -64,10 +64,10 @@ public record DirectoryCheck(
 
     private String hint(Path root, LinkedDirectory place) {
         if (place.isWal()) {
-            return "say where it shall go: --tablespace-map pg_wal=DIR. If these files are the cluster's own WAL, --in-place keeps them"
-                    + " there and replays their last commits";
+            return "give it a location: --tablespace-map pg_wal=DIR. If these files are the cluster's own WAL, --in-place keeps"
+                    + " them there and replays their last commits";
         }
-        return "say where it shall go: --tablespace-map " + place.origin() + "=DIR"
+        return "give it a location: --tablespace-map " + place.origin() + "=DIR"
                 + (request.onto() == RestoreRequest.Onto.NOTHING
                                 || (RenamedCluster.isClusterIn(root) && !isUsedByOld(root, place))
                         ? ""
@@ -169,7 +169,8 @@ public record DirectoryCheck(
                 Files.newDirectoryStream(place.directory(), entry -> !RenamedCluster.isIgnored(entry))) {
             for (Path entry : entries) {
                 if (!entry.getFileName().toString().equals(backup.cluster().tablespaceDirectory())) {
-                    throw new RefusedForSafety("'" + entry.getFileName() + "' is there, which is not of this cluster");
+                    throw new RefusedForSafety(
+                            "'" + entry.getFileName() + "' exists, and does not belong to this cluster");
                 }
             }
         } catch (IOException e) {

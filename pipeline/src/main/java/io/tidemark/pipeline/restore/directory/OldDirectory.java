@@ -318,7 +318,7 @@ public final class OldDirectory {
         }
         if (Files.isDirectory(entry) && !Files.isWritable(entry)) {
             throw new RefusedForSafety(
-                    "the restore may not write into '" + entry + "'",
+                    "the restore may not write to '" + entry + "'",
                     "is its file system mounted read-only? If not: chmod u+w");
         }
     }

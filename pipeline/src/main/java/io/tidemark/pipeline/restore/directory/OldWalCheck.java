@@ -119,7 +119,7 @@ public final class OldWalCheck {
         if (lack != null) {
             throw new RefusedForSafety(
                     "the repository does not have the last WAL of the old cluster, from '" + first
-                            + "' on, and pg_tde's key for it cannot be had: " + lack.getMessage(),
+                            + "' on, and pg_tde's key for it is not available: " + lack.getMessage(),
                     "bring back the key server, or say where the key is: cluster.<name>.tde.providers. " + WITHOUT,
                     lack);
         }
@@ -163,7 +163,7 @@ public final class OldWalCheck {
             throw new RefusedForSafety(
                     "the target is not reached: the last record in the WAL of the old cluster "
                             + (lastRecord == null ? "is earlier" : "begins at " + lastRecord),
-                    "--latest restores all that there is");
+                    "--latest restores all archived WAL");
         }
     }
 

@@ -116,7 +116,7 @@ public final class RenamedCluster {
         }
         if (!Files.isWritable(parent)) {
             throw new RefusedForSafety(
-                    "'" + root + "' cannot be renamed: you may not write into '" + parent + "'", instead);
+                    "'" + root + "' cannot be renamed: you may not write to '" + parent + "'", instead);
         }
     }
 
@@ -156,7 +156,7 @@ public final class RenamedCluster {
         if (isClusterIn(root)) {
             Path renamed = root.resolveSibling(root.getFileName() + "." + OLD + STAMP.format(now));
             if (Files.exists(renamed, LinkOption.NOFOLLOW_LINKS)) {
-                throw new RefusedForSafety("'" + renamed + "' is there already", "run the restore again");
+                throw new RefusedForSafety("'" + renamed + "' already exists", "run the restore again");
             }
             try {
                 Files.move(root, renamed, StandardCopyOption.ATOMIC_MOVE);
@@ -185,7 +185,7 @@ public final class RenamedCluster {
             }
         }
         return List.of("the cluster that was there is in '" + old
-                + "', whole, and no server needs it any more: remove it when you are sure that nobody misses anything");
+                + "', intact, and no server needs it any more: remove it when you are sure that no data is missing");
     }
 
     private static void syncName(Path entry) throws IOException {
@@ -207,7 +207,7 @@ public final class RenamedCluster {
                 Path moved = directory.resolve(OLD + stamp(now));
                 moveInto(directory, moved, moves);
                 remarks.add("files of the old cluster are in '" + moved
-                        + "': remove them when you are sure that nobody misses anything");
+                        + "': remove them when you are sure that no data is missing");
             }
         }
         return remarks;

@@ -108,7 +108,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                     "the directory holds a cluster: files that the backup does not have are removed, and only pages that differ are"
                             + " written");
         } else if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && RenamedCluster.isClusterIn(root)) {
-            notes.add("the cluster that lies there is renamed to '" + root + ".old-TIME' and otherwise left as it is");
+            notes.add("the existing cluster is renamed to '" + root + ".old-TIME' and otherwise left as it is");
             ServerSigns signs = ServerSigns.in(root);
             if (signs.verdict() != ServerSigns.Verdict.STOPPED) {
                 notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");
@@ -123,7 +123,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
         }
         if (!wal.files().isEmpty()) {
             notes.add("the repository does not have the last WAL of the old cluster (" + wal
-                    + "): recovery replays it if the target lies after it, and the server archives it");
+                    + "): recovery replays it if the target is after it, and the server archives it");
         }
         List<Path> leftOut = wal.leftOut();
         if (!leftOut.isEmpty()) {

@@ -32,7 +32,7 @@ public final class TargetDirectory {
                 return wanted.toRealPath();
             }
             if (Files.exists(wanted, LinkOption.NOFOLLOW_LINKS)) {
-                throw new RefusedForSafety("'" + wanted + "' is a link that leads nowhere");
+                throw new RefusedForSafety("'" + wanted + "' is a broken link");
             }
             Path parent = wanted.getParent();
             if (parent == null || !Files.isDirectory(parent)) {

@@ -253,7 +253,7 @@ public final class SafeDirectory {
             return;
         }
         if (!found.isRegularFile()) {
-            throw new IOException("'" + path + "' is there and no regular file");
+            throw new IOException("'" + path + "' exists, and is not a regular file");
         }
     }
 

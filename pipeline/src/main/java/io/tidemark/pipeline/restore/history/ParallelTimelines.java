@@ -122,7 +122,7 @@ public final class ParallelTimelines {
         return system.unarchived()
                 .lastCommit(timeline)
                 .filter(time::isBefore)
-                .map(last -> "the old cluster's last commit is of " + TargetTime.setting(last))
+                .map(last -> "the old cluster's last commit is from " + TargetTime.setting(last))
                 .or(() -> timelines
                         .beside(path, timeline)
                         .filter(span -> isArchivedAfter(span.last(), time))
@@ -156,7 +156,7 @@ public final class ParallelTimelines {
                 .next()
                 .defaultIfEmpty(Map.entry(span.first(), Instant.MIN)));
         if (last.getValue().isAfter(time)) {
-            return Optional.of("its last commit is of " + TargetTime.setting(last.getValue()));
+            return Optional.of("its last commit is from " + TargetTime.setting(last.getValue()));
         }
         // A later segment that is damaged or cannot be decrypted may hold commits.
         return log.unreadable().keySet().stream()

@@ -59,7 +59,7 @@ public final class TargetChoice {
                     .orElseThrow(() -> noBackup(List.of(path)));
         }
         Choice choice = switch (request.follow()) {
-            case LATEST -> first(all(), "the newest that a backup lies on, as asked");
+            case LATEST -> first(all(), "the newest that can be reached from a backup, as asked");
             case CURRENT -> ownTimeline();
             case TARGET -> ofTarget();
         };
@@ -69,7 +69,7 @@ public final class TargetChoice {
 
     private Choice ofTarget() {
         return switch (request.target().kind()) {
-            case LATEST, NAME -> first(all(), "the newest that a backup lies on");
+            case LATEST, NAME -> first(all(), "the newest that can be reached from a backup");
             case XID -> requireNoOtherTimeline(first(all(), "the only one that has WAL of its own at its end"));
             case IMMEDIATE -> ownTimeline();
             case TIME -> inUseAt(((RecoveryTarget.Time) request.target()).time());
@@ -230,7 +230,7 @@ public final class TargetChoice {
             throw severalTimelines(numbers(List.copyOf(holding.keySet())));
         }
         return holding.isEmpty()
-                ? first(all(), "the newest that a backup lies on")
+                ? first(all(), "the newest that can be reached from a backup")
                 : first(List.copyOf(holding.values()), "the one that holds the target");
     }
 
@@ -272,12 +272,12 @@ public final class TargetChoice {
                 .min(Comparator.comparing(backup -> backup.stop().lsn()));
         if (nearest.isEmpty()) {
             return new RefusedForSafety(
-                    "no backup lies on the way to the target" + timelineAsked(),
+                    "no backup can reach the target" + timelineAsked(),
                     "timelines: " + String.join("; ", timelines.lines()));
         }
         Header backup = nearest.get();
         return new RefusedForSafety(
-                "the target lies before the end of "
+                "the target is before the end of "
                         + (request.backup() == null ? "every backup" : "backup " + request.backup()),
                 "the nearest usable target is the end of backup " + backup.label() + ": --lsn "
                         + backup.stop().lsn() + " or later, --time "
@@ -309,8 +309,8 @@ public final class TargetChoice {
 
     private static BranchUndecided severalTimelines(String numbers) {
         return new BranchUndecided(new RefusedForSafety(
-                "the target may lie on several timelines: " + numbers,
-                "say which: --timeline " + numbers.replaceAll(", | and ", " or --timeline ")
+                "the target may be on several timelines: " + numbers,
+                "choose one: --timeline " + numbers.replaceAll(", | and ", " or --timeline ")
                         + "; --dry-run with one of them prints the tree"));
     }
 

@@ -29,7 +29,7 @@ public record RecoveryStop(
     public record Mark(long database, Lsn lsn) {
 
         private String text() {
-            return "the target lies inside the drop of a database, which has made the one with OID " + database
+            return "the target is inside the drop of a database, which has made the one with OID " + database
                     + " invalid at " + lsn + ", and has not committed yet";
         }
     }
@@ -66,7 +66,7 @@ public record RecoveryStop(
         }
         if (invalid != null) {
             notes.add(invalid.text() + ". That database can only be dropped; --lsn " + invalid.lsn()
-                    + " --exclusive has it whole");
+                    + " --exclusive restores it intact");
         }
         return notes;
     }

@@ -91,7 +91,7 @@ public final class ReplayedLog {
         return archived.firstUnreadable(
                 segment -> true,
                 "on the way to the target",
-                "what lies before can be restored: --lsn with a position in an earlier segment");
+                "you can restore to an earlier point: --lsn with a position in an earlier segment");
     }
 
     /** Fails if a segment could not be read during a search. */

@@ -127,7 +127,7 @@ public final class TargetSearch {
             case SUBTRANSACTION ->
                 throw new RefusedForSafety(
                         "the target is a part of transaction " + found.xid()
-                                + ", behind a savepoint or in an exception block: PostgreSQL would not see its end",
+                                + ", after a savepoint or in an exception block: PostgreSQL would not see its end",
                         "--xid " + found.xid() + ", which was committed at " + when);
         };
     }
@@ -166,7 +166,7 @@ public final class TargetSearch {
                         + told.stream()
                                 .map(point -> TargetTime.setting(point.time()))
                                 .collect(Collectors.joining(", ")),
-                "say which: "
+                "choose one: "
                         + told.stream()
                                 .map(point -> "--lsn " + point.lsn() + " (" + TargetTime.setting(point.time()) + ")")
                                 .collect(Collectors.joining(" or ")));
@@ -189,7 +189,7 @@ public final class TargetSearch {
                         .or(() -> before(xid))
                         .map(near -> "the nearest before it: --xid " + near.xid() + ", which was committed at "
                                 + TargetTime.setting(near.time()))
-                        .orElse("--latest restores all that there is"));
+                        .orElse("--latest restores all archived WAL"));
     }
 
     /** Returns the last commit with a lower number, if no segment has numbers as high as this. */
@@ -216,7 +216,7 @@ public final class TargetSearch {
         return new RefusedForSafety(
                 target.describe(ZoneOffset.UTC) + " is not in the archived WAL from " + first() + " to " + end,
                 others.isEmpty()
-                        ? "there is no restore point at all: give a --time, or restore all that there is: --latest"
+                        ? "there is no restore point at all: give a --time, or restore all archived WAL: --latest"
                         : "the last ones are: " + String.join(", ", others));
     }
 }

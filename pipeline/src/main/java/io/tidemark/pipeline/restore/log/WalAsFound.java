@@ -149,14 +149,14 @@ public final class WalAsFound {
     private static TidemarkException refused(List<Closed> closed) {
         Closed first = closed.get(0);
         String message = "WAL " + first.segment() + (closed.size() == 1 ? "" : " and " + (closed.size() - 1) + " more")
-                + " on the way to the target, stored under pg_tde's encryption, cannot be opened: "
+                + " on the way to the target, stored under pg_tde's encryption, cannot be decrypted: "
                 + first.why().getMessage();
-        String before = "what lies before can be restored: --lsn with a position in an earlier segment";
+        String before = "you can restore to an earlier point: --lsn with a position in an earlier segment";
         return first.why() instanceof KeysFailed keys
                 ? new KeysFailed(
                         keys.reason(),
                         message,
-                        "bring back who keeps the key, or say where it is: cluster.<name>.tde.providers; " + before,
+                        "bring back the key server, or say where it is: cluster.<name>.tde.providers; " + before,
                         keys)
                 : new IntegrityFailed(message, before, first.why());
     }

@@ -75,7 +75,7 @@ public final class WalProof {
         if (!wal.gaps().isEmpty() && gapsMatter(last)) {
             throw missing(
                     wal.gaps().stream().map(WalReach.Gap::toString).collect(Collectors.joining(", ")),
-                    "what lies before can be restored: --lsn with a position before " + end());
+                    "you can restore to an earlier point: --lsn with a position before " + end());
         }
     }
 
@@ -135,8 +135,8 @@ public final class WalProof {
 
     /** @param reached all that was committed before this time is in the WAL; null if no record has a time */
     public void requireAtLeast(@Nullable Instant reached) {
-        String hint = "is another repository further? was something deleted? Where the origin still runs,"
-                + " `SELECT pg_switch_wal()` there has the rest archived";
+        String hint = "does another repository have newer WAL? was something deleted? If the origin still runs, `SELECT"
+                + " pg_switch_wal()` there archives the rest";
         RecoveryTarget atLeast = request.atLeast();
         if (atLeast instanceof RecoveryTarget.Position position && end().isBefore(position.lsn())) {
             throw new RefusedForSafety(
@@ -146,7 +146,7 @@ public final class WalProof {
         if (atLeast instanceof RecoveryTarget.Time time && (reached == null || reached.isBefore(time.time()))) {
             throw new RefusedForSafety(
                     "the repository's WAL reaches "
-                            + (reached == null ? "no time that it tells" : TargetTime.setting(reached)) + ", not "
+                            + (reached == null ? "no recorded time" : TargetTime.setting(reached)) + ", not "
                             + TargetTime.setting(time.time()) + " as --at-least demands",
                     hint);
         }
@@ -183,7 +183,7 @@ public final class WalProof {
             throw new RefusedForSafety(
                     "the target is not reached: the streamed WAL ends at " + end() + ", and has no record from LSN "
                             + target.lsn() + " on",
-                    "--latest restores all that there is");
+                    "--latest restores all archived WAL");
         }
     }
 
@@ -213,8 +213,7 @@ public final class WalProof {
 
     private static String hint(TimelinePath path, List<TimelineId> forks) {
         if (forks.isEmpty()) {
-            return "where the origin still runs, `SELECT pg_switch_wal()` there has the rest archived; or restore all that there is:"
-                    + " --latest";
+            return "if the origin still runs, `SELECT pg_switch_wal()` there archives the rest; or restore all archived WAL: --latest";
         }
         String options = forks.stream()
                 .map(timeline -> "--timeline " + timeline.number())

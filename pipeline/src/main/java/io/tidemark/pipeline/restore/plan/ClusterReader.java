@@ -139,7 +139,7 @@ final class ClusterReader {
                         + fitting.stream()
                                 .map(system -> system.system().toString())
                                 .toList(),
-                "say which: --system-identifier, or --backup with a label");
+                "choose one: --system-identifier, or --backup with a label");
     }
 
     private static String backupsThere(List<Restorable> systems) {

@@ -302,7 +302,7 @@ public final class ManifestSurvey {
                 ? WalDirectoryNames.isOwn(below.toString())
                 : below.equals(version) || below.isBelow(version);
         if (!own) {
-            throw new IntegrityFailed("'" + path + "' is nothing that PostgreSQL puts behind the link '" + link
+            throw new IntegrityFailed("'" + path + "' is not a file that PostgreSQL creates under the link '" + link
                     + "': it is not restored");
         }
     }

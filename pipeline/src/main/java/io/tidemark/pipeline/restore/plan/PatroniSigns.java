@@ -52,7 +52,8 @@ public final class PatroniSigns {
     static Optional<String> note(RestoreRequest request, ManifestSurvey survey) {
         return hasTarget(request) && in(request, survey)
                 ? Optional.of(
-                        "this cluster is Patroni's: Patroni must not run on this directory before the server has reached the target, for it would remove the target (docs/patroni.md)")
+                        "this cluster is Patroni's: Patroni must not run on this directory before the server has reached the target,"
+                                + " because it would remove the target (docs/patroni.md)")
                 : Optional.empty();
     }
 }

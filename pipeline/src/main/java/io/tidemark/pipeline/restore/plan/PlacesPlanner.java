@@ -96,7 +96,7 @@ public final class PlacesPlanner {
             if (parent == null || !Files.isDirectory(parent)) {
                 throw new RefusedForSafety(
                         "'" + what + "' goes to '" + wanted + "', whose parent is not a directory",
-                        "make it (is a file system not mounted?), or say where it shall go: --tablespace-map " + wanted
+                        "make it (is a file system not mounted?), or give it a location: --tablespace-map " + wanted
                                 + "=DIR");
             }
             return parent.toRealPath().resolve(wanted.getFileName());
@@ -111,7 +111,7 @@ public final class PlacesPlanner {
             throw new RefusedForSafety(
                     "'" + link + "' would go to '" + directory + "', which is not outside the data directory '" + root
                             + "'",
-                    "say where it shall go: --tablespace-map " + directory + "=DIR");
+                    "give it a location: --tablespace-map " + directory + "=DIR");
         }
         for (LinkedDirectory other : places) {
             if (overlap(directory, other.directory())) {
@@ -140,7 +140,7 @@ public final class PlacesPlanner {
                                                                     .toString())
                                                             .toList())
                                             + "; ")
-                            + "where pg_wal goes is said by its name: --tablespace-map pg_wal=DIR");
+                            + "pg_wal is mapped by its name: --tablespace-map pg_wal=DIR");
         }
     }
 }

@@ -22,8 +22,7 @@ final class PlanNotes {
             "the copy takes no part in production: it starts no logical subscription and no scheduled job; DROP"
                     + " SUBSCRIPTION in it would drop the origin's slot, unless ALTER SUBSCRIPTION ... SET (slot_name ="
                     + " NONE) comes first",
-            "tablespaces that were created after the backup come to lie in the copy's pg_tblspc, not at the origin's"
-                    + " place");
+            "tablespaces that were created after the backup will be in the copy's pg_tblspc, not at the origin's place");
     private static final String TABLESPACES_COME_BACK =
             "tablespaces that were created after the backup come back to where they were";
 
@@ -68,8 +67,8 @@ final class PlanNotes {
         }
         if (!SmallConfiguration.of(request, survey, kept).isEmpty()) {
             notes.add(
-                    "the backup has no postgresql.conf, for the origin keeps it outside of its data directory: the copy gets a small one, which"
-                            + " sets nothing, and a pg_hba.conf for connections from this host");
+                    "the backup has no postgresql.conf, because the origin keeps it outside of its data directory: the copy gets a"
+                            + " small one, which sets nothing, and a pg_hba.conf for connections from this host");
         }
         notes.addAll(aboutTarget(request, draft));
         notes.addAll(aboutAction(request));
@@ -89,8 +88,8 @@ final class PlanNotes {
             case PAUSE ->
                 List.of(
                         "at the target the server pauses, read-only, and locks of transactions that are open there stay: a SELECT on a"
-                                + " table that one of them drops or alters waits for ever. `SELECT pg_wal_replay_resume()` ends that and"
-                                + " promotes the server; --action promote does it at once");
+                                + " table that one of them drops or alters waits forever. `SELECT pg_wal_replay_resume()` ends that and promotes"
+                                + " the server; --action promote does it at once");
             case SHUTDOWN -> List.of();
         };
     }

@@ -152,7 +152,7 @@ public final class RestorePlanner {
         WalSegmentSize size = cluster.segmentSize();
         List<WalSegmentName> odd = cluster.system().leaveOut(size);
         if (!odd.isEmpty()) {
-            notes.add("objects that are no WAL of this cluster, whose segments have " + size.bytes()
+            notes.add("objects that are not WAL of this cluster, whose segments have " + size.bytes()
                     + " bytes, were left out: " + odd.get(0) + (odd.size() == 1 ? "" : " and others"));
         }
     }
@@ -273,7 +273,7 @@ public final class RestorePlanner {
                 cluster.backups().stream().filter(one -> !one.equals(backup)).toList();
         if (request.backup() != null || others.isEmpty()) {
             throw new RefusedForSafety(
-                    elsewhere.getMessage() + "; the target lies on the other branch",
+                    elsewhere.getMessage() + "; the target is on the other branch",
                     "choose an earlier backup, or the backup's own branch: --branch");
         }
         notes.add(elsewhere.getMessage() + ": an earlier backup is used");
@@ -349,8 +349,8 @@ public final class RestorePlanner {
         if (!closed.isEmpty()) {
             all.add("WAL segments on the way that are stored under pg_tde's encryption: " + closed.size() + ", "
                     + closed.get(0)
-                    + " first: archive-get opens them, and their keys could be had from here; tidemark wal convert gives"
-                    + " them their normal form");
+                    + " first: archive-get decrypts them, and their keys are available here; tidemark wal convert stores them like"
+                    + " all other segments");
         }
         return all;
     }

@@ -38,7 +38,7 @@ public record RaisedSettings(List<ServerSetting> settings, List<String> notes) {
         if (!raised.isEmpty()) {
             notes.add(
                     String.join(", ", raised) + (raised.size() == 1 ? " is" : " are")
-                            + " set as high as on the origin, at the backup or later: with a lower value, recovery stops or pauses for ever");
+                            + " set as high as on the origin, at the backup or later: with a lower value, recovery stops or pauses forever");
         }
         if (needed.unknown() > 0) {
             notes.add("for " + needed.unknown()

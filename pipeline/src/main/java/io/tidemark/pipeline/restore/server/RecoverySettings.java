@@ -149,8 +149,8 @@ public final class RecoverySettings {
         return AutoConf.line(ARCHIVE_MODE, configuration).isPresent()
                 ? List.of()
                 : List.of(
-                        "the configuration in the backup does not say what archive_mode is: it must not be always before"
-                                + " the recovery has ended, for segments are rewritten for the other principal key");
+                        "the configuration in the backup does not say what archive_mode is: it must not be always before the recovery"
+                                + " has ended, because segments are rewritten for the other principal key");
     }
 
     private static boolean isRewritten(RestoreRequest request) {

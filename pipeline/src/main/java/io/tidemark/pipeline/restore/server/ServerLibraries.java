@@ -58,9 +58,9 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
         }
         if (loaded != null && hasPgTde(loaded)) {
             settings.add(new ServerSetting(SETTING, loaded));
-            notes.add(SETTING + " is set in postgresql.auto.conf to what the origin had, " + loaded
-                    + ", for the configuration in the backup does not load pg_tde: without it the server would damage the"
-                    + " encrypted relations");
+            notes.add(
+                    SETTING + " is set in postgresql.auto.conf to what the origin had, " + loaded
+                            + ", because the configuration in the backup does not load pg_tde: without it the server would damage the encrypted relations");
         } else if (value == null) {
             notes.add("the configuration in the backup does not say which libraries the server loads: " + SETTING
                     + " must have pg_tde before it starts, or encrypted relations are damaged");

@@ -15,7 +15,7 @@ import java.util.Map;
  */
 public final class SmallConfiguration {
     private static final String HEADING =
-            "# by tidemark restore: the backup has no such file, for the origin keeps it outside of its data directory\n";
+            "# by tidemark restore: the backup has no such file, because the origin keeps it outside of its data directory\n";
 
     private static final Map<String, String> FILES =
             Map.of("postgresql.conf", HEADING, "pg_hba.conf", HEADING + """

@@ -174,7 +174,8 @@ public final class RecoveryWatch {
         return new IntegrityFailed(
                 fault + (ended ? "; the server was stopped" : "; the server is being stopped"),
                 said,
-                "do not use these data. The log says what ended recovery: a record that cannot be read, or a setting or a program that has changed the target");
+                "do not use this data. The log says what ended recovery: a record that cannot be read, or a setting or a"
+                        + " program that has changed the target");
     }
 
     private void stop(ServerProcess server) {

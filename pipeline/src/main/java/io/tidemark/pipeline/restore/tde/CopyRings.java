@@ -220,8 +220,9 @@ public final class CopyRings {
                         KeysFailed failed = new KeysFailed(
                                 why.reason(),
                                 "the copy will look for principal " + reference.described() + " in its own key ring '"
-                                        + path + "', which is as old as the backup and has no such key; nor can it be"
-                                        + " had elsewhere: " + why.getMessage(),
+                                        + path
+                                        + "', which is as old as the backup and has no such key; nor is it available elsewhere: "
+                                        + why.getMessage(),
                                 "say where the key is, and the restore adds it: cluster.<name>.tde.providers;"
                                         + " --principal-key PROVIDER:NAME does without it",
                                 why);

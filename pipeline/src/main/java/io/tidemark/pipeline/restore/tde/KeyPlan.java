@@ -69,8 +69,8 @@ public record KeyPlan(
         long missing = needed.stream().filter(key -> key.unavailable() != null).count();
         if (missing > 0) {
             notes.add(missing
-                    + " principal keys cannot be had from here: where the restored server cannot have them either, it"
-                    + " does not start, or its recovery ends at the first encrypted relation");
+                    + " principal keys cannot be fetched from here: where the restored server cannot fetch them either, it does not"
+                    + " start, or its recovery ends at the first encrypted relation");
         }
         if (!replay.unread().isEmpty()) {
             notes.add("whether the WAL changes principal keys is not known of "
@@ -147,8 +147,7 @@ public record KeyPlan(
         }
         if (old) {
             notes.add(
-                    "the key files are older than pg_tde 2.2, which writes them anew at its first start and needs every"
-                            + " principal key for that");
+                    "the key files are older than pg_tde 2.2, which rewrites them at its first start and needs every principal key for that");
         }
         return notes;
     }

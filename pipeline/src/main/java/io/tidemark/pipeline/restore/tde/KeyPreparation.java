@@ -95,8 +95,8 @@ public final class KeyPreparation {
             if (encrypted.walAsFound() > 0 && origin.wal().isEmpty()) {
                 throw new KeysFailed(
                         encrypted.walAsFound()
-                                + " segments in the backup's pg_wal are stored under the origin's encryption,"
-                                + " and the server's principal key of then cannot be had",
+                                + " segments in the backup's pg_wal are stored under the origin's encryption, and the principal key that the"
+                                + " server used then is not available",
                         "say where it is: cluster.<name>.tde.providers");
             }
             ReplayedWalEncryption posture =
@@ -245,7 +245,7 @@ public final class KeyPreparation {
                         throw unavailable(file, why);
                     }
                     remarks.add("relations that were dropped while the backup ran have no key in pg_tde/" + file
-                            + ", for its principal key cannot be had: " + why.getMessage());
+                            + ", because its principal key is not available: " + why.getMessage());
                 }
             }
             toWrap.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
@@ -268,14 +268,13 @@ public final class KeyPreparation {
 
     private static KeysFailed unavailable(String file, KeysFailed why) {
         String what = file.equals(TdeFiles.WAL_KEYS)
-                ? "the restored server's WAL cannot be encrypted, for its principal key cannot be had: "
-                : "keys in pg_tde/" + file + " cannot be wrapped, for its principal key cannot be had: ";
+                ? "the restored server's WAL cannot be encrypted, because its principal key is not available: "
+                : "keys in pg_tde/" + file + " cannot be wrapped, because its principal key is not available: ";
         return new KeysFailed(
                 why.reason(),
                 what + why.getMessage(),
-                "say where it is: cluster.<name>.tde.providers; --principal-key PROVIDER:NAME wraps all keys anew under one"
-                        + " that can be had; --plain-wal does without:"
-                        + " WAL that is replayed then lies on the disk unencrypted",
+                "say where it is: cluster.<name>.tde.providers; --principal-key PROVIDER:NAME re-encrypts all keys with one"
+                        + " that is available; --plain-wal needs no key, but replayed WAL is then unencrypted on the disk",
                 why);
     }
 

@@ -61,7 +61,7 @@ record NeededKey(
         String whose = isGlobal() ? "" : " (database " + owner + ")";
         String what = "\"" + key + "\" of " + provider + whose + ", for " + String.join(", ", uses);
         if (unavailable != null) {
-            return what + ": CANNOT BE HAD from here: " + unavailable;
+            return what + ": NOT AVAILABLE from here: " + unavailable;
         }
         return doubt == null ? what : what + ": a key is there, and nothing shows that it is this one: " + doubt;
     }

@@ -216,7 +216,7 @@ final class OriginKeys implements AutoCloseable {
         throw new KeysFailed(
                 why.reason(),
                 "the keys of " + which + ", are not kept in the repository (" + capture
-                        + "), and the principal key that would open them cannot be had: " + why.getMessage(),
+                        + "), and the principal key that would decrypt them is not available: " + why.getMessage(),
                 "say where it is: cluster.<name>.tde.providers, or --repository for one that keeps them",
                 why);
     }

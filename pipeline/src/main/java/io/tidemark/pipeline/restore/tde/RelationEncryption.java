@@ -121,7 +121,7 @@ final class RelationEncryption implements FileChange {
         for (int at = plain.position(); at < plain.position() + BYTES_THAT_TELL; at++) {
             if (plain.get(at) != 0) {
                 throw new IntegrityFailed("page " + page + " of encrypted relation " + relation.locator()
-                        + " is to lie plain as one of zeros, and is none");
+                        + " is recorded as an unencrypted page of zeros, but has other content");
             }
         }
     }

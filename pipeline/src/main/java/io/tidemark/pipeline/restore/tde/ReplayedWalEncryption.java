@@ -49,13 +49,12 @@ record ReplayedWalEncryption(WalOnDisk wal, InternalKey.@Nullable Cipher cipher)
         return origin.walKeys()
                 .flatMap(WalKeyFile::header)
                 .map(PrincipalKeyHeader::version)
-                .orElseThrow(
-                        () -> new KeysFailed(
-                                "the origin began to encrypt its WAL after the backup"
-                                        + (encrypted == null ? "" : ", as " + encrypted + " shows")
-                                        + ", and neither the backup nor a later capture of"
-                                        + " pg_tde's files has a server key under which the restored server could",
-                                "choose a later backup, or --plain-wal: WAL that is replayed then lies on the disk unencrypted"));
+                .orElseThrow(() -> new KeysFailed(
+                        "the origin began to encrypt its WAL after the backup"
+                                + (encrypted == null ? "" : ", as " + encrypted + " shows")
+                                + ", and neither the backup nor a later capture of"
+                                + " pg_tde's files has a server key under which the restored server could",
+                        "choose a later backup, or --plain-wal: replayed WAL is then unencrypted on the disk"));
     }
 
     /**

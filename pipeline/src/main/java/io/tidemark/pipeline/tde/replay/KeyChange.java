@@ -119,7 +119,7 @@ public record KeyChange(Lsn lsn, What what, long database, int provider, String 
         JsonFields fields = JsonFields.parse(
                 "record of pg_tde", ByteBuffer.wrap(element.toString().getBytes(StandardCharsets.UTF_8)));
         String word = fields.text("what");
-        What what = What.of(word).orElseThrow(() -> new IllegalArgumentException("no record of pg_tde: " + word));
+        What what = What.of(word).orElseThrow(() -> new IllegalArgumentException("not a record of pg_tde: " + word));
         return switch (what) {
             case ADD_KEY, ROTATE_KEY -> named(fields, what, "key");
             case WRITE_PROVIDER, DELETE_PROVIDER -> named(fields, what, "name");

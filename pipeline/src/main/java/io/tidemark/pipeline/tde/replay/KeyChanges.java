@@ -111,7 +111,7 @@ public record KeyChanges(List<KeyChange> changes, Extent extent) {
                 }
             }
         } catch (IllegalArgumentException refused) {
-            throw new IntegrityFailed("facts of a WAL segment: " + refused.getMessage(), refused);
+            throw new IntegrityFailed("metadata of a WAL segment: " + refused.getMessage(), refused);
         }
         boolean truncated = json.get(TRUNCATED) instanceof JsonArray names
                 && names.asList().stream().anyMatch(name -> name.getAsString().equals(FACT));

@@ -115,7 +115,7 @@ public record ReplayRewrite(String provider, int at, Header header, TimelineId t
             JsonFields fields = JsonFields.parse(where, utf8);
             long format = fields.whole("format", 0, Integer.MAX_VALUE);
             if (format != FORMAT) {
-                throw new NotInThisVersion(where + " is of format " + format + ", this version knows " + FORMAT);
+                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
             }
             JsonFields principal = fields.object("principalKey");
             String key = principal.text("key");

@@ -65,7 +65,7 @@ public record RestoredTablespaces(Location location, TimelineId through) {
             JsonFields fields = JsonFields.parse(where, utf8);
             long format = fields.whole("format", 0, Integer.MAX_VALUE);
             if (format != FORMAT) {
-                throw new NotInThisVersion(where + " is of format " + format + ", this version knows " + FORMAT);
+                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
             }
             RestoredTablespaces found = new RestoredTablespaces(
                     Location.valueOf(

@@ -86,7 +86,7 @@ final class BackedUpClusterTest {
         assertThat(origin(third, "0/7000000", 1).refusal(backup(SECOND, "0/5500000"), own, SECOND_HISTORY))
                 .isEmpty();
         assertThat(origin(third, "0/7000000", 1).refusal(backup(SECOND, "0/5500000"), own, other))
-                .contains("its timeline 2 is none that timeline 3 comes from");
+                .contains("its timeline 2 is not one that timeline 3 comes from");
     }
 
     @Test

@@ -141,7 +141,7 @@ final class BackupSourceTest {
 
         assertThatThrownBy(bench::run)
                 .isInstanceOf(NotInThisVersion.class)
-                .hasMessageContaining("is of PostgreSQL 20, and 19 is the newest");
+                .hasMessageContaining("is from PostgreSQL 20, and 19 is the newest");
     }
 
     @Test

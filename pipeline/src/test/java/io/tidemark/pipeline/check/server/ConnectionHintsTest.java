@@ -28,8 +28,8 @@ final class ConnectionHintsTest {
                 .contains("cluster.prod.connection")
                 .doesNotContain("ROLE");
         assertThat(hint(new KeysFailed("key file of 31 bytes"))).doesNotContain("ROLE");
-        assertThat(hint(new PostgresFailed("no connection to db1:5432", "see whether the server runs")))
-                .isEqualTo("see whether the server runs");
+        assertThat(hint(new PostgresFailed("no connection to db1:5432", "check that the server runs")))
+                .isEqualTo("check that the server runs");
     }
 
     @Test

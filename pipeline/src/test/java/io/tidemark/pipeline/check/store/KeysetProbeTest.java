@@ -96,7 +96,7 @@ final class KeysetProbeTest {
                 .satisfies(finding -> {
                     assertThat(finding.kind()).isEqualTo(FailureKind.INTEGRITY);
                     assertThat(finding.text()).contains("generation 2");
-                    assertThat(finding.hint()).contains("Archiving goes on under generation 1");
+                    assertThat(finding.hint()).contains("Archiving continues under generation 1");
                 });
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.ExpectedOutput;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -121,5 +122,10 @@ final class CheckReportTest {
         assertThat(CheckCommand.time("5m")).isEqualTo(Duration.ofMinutes(5));
         assertThatThrownBy(() -> CheckCommand.time("0s")).isInstanceOf(UsageError.class);
         assertThatThrownBy(() -> CheckCommand.time("5")).isInstanceOf(UsageError.class);
+    }
+
+    @Test
+    void healthyCheck_printsWhatTheManualShows() throws IOException {
+        ExpectedOutput.require("check", "troubleshooting.md", report(OK).verdict() + "\n");
     }
 }

@@ -56,12 +56,12 @@ final class InfoOfEncryptedWalTest {
         planted.asFound(3, STANDBY, capture, OUTAGE);
         planted.asFound(4, PRIMARY, capture, OUTAGE);
 
-        assertThat(text()).contains("      also    2 segments as found, under pg_tde's encryption");
+        assertThat(text()).contains("      also    2 segments still encrypted by pg_tde");
         assertThat(timeline().get("asFound").getAsInt()).isEqualTo(2);
 
         planted.wal(3, OUTAGE, "[]");
         planted.wal(4, OUTAGE, "[]");
-        assertThat(text()).noneMatch(line -> line.contains("as found"));
+        assertThat(text()).noneMatch(line -> line.contains("still encrypted"));
         assertThat(timeline().get("asFound").getAsInt()).isZero();
         assertThat(timeline().get("segments").getAsInt()).isEqualTo(3);
     }
@@ -102,7 +102,7 @@ final class InfoOfEncryptedWalTest {
         Answer<Contents> before = look();
         planted.wal(0x100, DAY, "[]");
 
-        assertThat(new InfoText("prod", List.of(before, look())).lines())
+        assertThat(new InfoText(List.of(before, look())).lines())
                 .anySatisfy(line -> assertThat(line).endsWith("elsewhere with 000000010000000000000100"));
     }
 
@@ -117,7 +117,7 @@ final class InfoOfEncryptedWalTest {
     }
 
     private List<String> text() {
-        return new InfoText("prod", List.of(look())).lines();
+        return new InfoText(List.of(look())).lines();
     }
 
     private Answer<Contents> look() {

@@ -45,7 +45,7 @@ final class KeysAuditTextTest {
             List<String> lines = lines(planted, null);
 
             assertThat(lines.get(0)).contains("does NOT make backups unreadable");
-            assertThat(lines.get(1)).contains("do not destroy one without need");
+            assertThat(lines.get(1)).contains("do not destroy one unless you must");
             assertThat(lines)
                     .contains(
                             "    captures  1 of node db1-0a1b2c, all were read and open, internal keys kept",

@@ -110,7 +110,9 @@ final class KmipKeyLifeCommandsTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
         assertThat(ended.err())
-                .contains("whether the server has done it is not known", "HINT: `tidemark kmip locate --name n` tells");
+                .contains(
+                        "whether the server has done it is not known",
+                        "HINT: `tidemark kmip locate --name n` shows its state");
         assertThat(kms.kms.ids()).as("made, and not made again").hasSize(1);
     }
 
@@ -138,7 +140,7 @@ final class KmipKeyLifeCommandsTest {
             assertThat(ended.err())
                     .contains(
                             "whether the server has done it is not known",
-                            "HINT: `tidemark kmip get " + id + "` tells");
+                            "HINT: `tidemark kmip get " + id + "` shows its state");
             assertThat(kms.kms.state(id)).isNotEqualTo(State.PRE_ACTIVE);
         }
     }
@@ -165,7 +167,7 @@ final class KmipKeyLifeCommandsTest {
         Ended ended = kms.run("create", "--name", "n");
 
         assertThat(ended.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(ended.err()).contains("takes no second key named \"n\", and nothing was made", "was destroyed");
+        assertThat(ended.err()).contains("refuses a second key named \"n\", and nothing was made", "was destroyed");
         assertThat(kms.kms.ids()).hasSize(1);
         assertThat(kms.run("locate", "--name", "n", "--state", "destroyed").out())
                 .contains(kms.kms.ids().get(0));
@@ -247,7 +249,7 @@ final class KmipKeyLifeCommandsTest {
         Ended asked = kms.run("destroy", id);
         assertThat(asked.code()).isEqualTo(ExitCode.USAGE);
         assertThat(asked.out())
-                .contains("to be destroyed: key " + id + " \"k\" (AES 256, Pre-Active)", "only this key opens");
+                .contains("to be destroyed: key " + id + " \"k\" (AES 256, Pre-Active)", "only this key decrypts");
         JsonObject plan = json(kms.run("destroy", id, "--dry-run", "--json"));
         assertThat(plan.get("outcome").getAsString()).isEqualTo("planned");
         assertThat(kms.kms.asked()).doesNotContain(Operation.DESTROY);
@@ -288,7 +290,7 @@ final class KmipKeyLifeCommandsTest {
             Ended ended = kms.run(args.toArray(String[]::new));
 
             assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.REFUSED);
-            assertThat(ended.err()).contains("opens repositories of this configuration");
+            assertThat(ended.err()).contains("decrypts repositories of this configuration");
         }
         assertThat(kms.kms.state(id)).isEqualTo(State.PRE_ACTIVE);
     }
@@ -311,7 +313,7 @@ final class KmipKeyLifeCommandsTest {
             Ended ended = kms.run(args.toArray(String[]::new));
 
             assertThat(ended.code()).as(ended.err()).isEqualTo(ExitCode.REFUSED);
-            assertThat(ended.err()).contains("left over", "HINT: say --unused");
+            assertThat(ended.err()).contains("left over", "HINT: add --unused");
         }
         assertThat(kms.kms.state(id)).isEqualTo(State.PRE_ACTIVE);
         assertThat(kms.run("destroy", id, "--yes", "--unused").code()).isEqualTo(ExitCode.DONE);

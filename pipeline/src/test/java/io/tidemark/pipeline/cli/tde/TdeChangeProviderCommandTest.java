@@ -130,7 +130,7 @@ final class TdeChangeProviderCommandTest {
     void wrongArguments_areReportedWithTheRightOnes() {
         assertThat(change().err()).contains("OPTION=VALUE");
         assertThat(change("pfad=x").err()).contains("has no option pfad", "path");
-        assertThat(change("path=" + "x".repeat(1100), "--without-proof").err()).contains("do not fit");
+        assertThat(change("path=" + "x".repeat(1100), "--without-proof").err()).contains("are not valid");
         assertThat(change("--type", "kmip", "host=kms").err()).contains("needs port");
         assertThat(change("--database", "5", "path=x").err()).contains("no providers for this --database");
         assertThat(place.run("tde", "change-provider", ".", "ring", "path=x").err())

@@ -85,7 +85,7 @@ final class TdeChecksumsCommandTest {
         assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
         assertThat(ended.out())
                 .contains(
-                        "base/5/16432: none of its 2 pages opens: pg_tde/5_keys: the key of relation base/5/16432 is damaged")
+                        "base/5/16432: none of its 2 pages can be decrypted: pg_tde/5_keys: the key of relation base/5/16432 is damaged")
                 .doesNotContain("base/5/2619", "base/5/2620");
     }
 

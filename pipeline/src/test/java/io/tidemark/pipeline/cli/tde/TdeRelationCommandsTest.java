@@ -66,7 +66,7 @@ final class TdeRelationCommandsTest {
                 place.tde("decrypt-relation", "file", "--path", "base/5/" + name + ".1", "--output", "out");
 
         assertThat(others.code()).isEqualTo(ExitCode.INTEGRITY);
-        assertThat(others.err()).contains("opens under the key of relation 1663/5/" + other, "--path");
+        assertThat(others.err()).contains("can be decrypted with the key of relation 1663/5/" + other, "--path");
         assertThat(none.code()).isEqualTo(ExitCode.KEYS);
         assertThat(none.err()).contains("no key for relation 1663/5/999999");
         assertThat(otherDatabase.code()).isEqualTo(ExitCode.KEYS);

@@ -161,7 +161,7 @@ final class TdeWalCommandsTest {
 
         assertThat(otherRing.code()).isEqualTo(ExitCode.KEYS);
         assertThat(otherPlace.code()).isEqualTo(ExitCode.INTEGRITY);
-        assertThat(otherPlace.err()).contains("decrypted with these keys", "no WAL");
+        assertThat(otherPlace.err()).contains("decrypted with these keys", "not WAL");
         assertThat(cut.code()).isEqualTo(ExitCode.INTEGRITY);
         assertThat(noName.code()).isEqualTo(ExitCode.USAGE);
         assertThat(taken.code()).isEqualTo(ExitCode.REFUSED);

@@ -24,16 +24,16 @@ final class StandingTest {
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
                 errors    1 store; last 10 min ago: put in /backup: disk full
                 backups   2, the last one ended at 2026-12-23T03:00:00Z
-                restore   to any moment from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
+                restore   to any point in time from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
                 rehearsal 22 h ago, passed, RTO 10 min, RPO 42 s
                 space     3.0 GiB free
               repository "paris" (optional)
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
                 errors    1 store; last 10 min ago: put in /backup: disk full
                 backups   2, the last one ended at 2026-12-23T03:00:00Z
-                restore   to any moment from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
+                restore   to any point in time from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
                 behind    4 segments behind another repository
-                problem   cannot be read: store away; the facts about backups are 2 min old
+                problem   cannot be read: store away; the data about backups is 2 min old
             expires: client certificate of "vault1" at 2026-12-25T03:00:00Z\
             """);
     }

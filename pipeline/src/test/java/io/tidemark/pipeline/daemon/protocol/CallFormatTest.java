@@ -42,7 +42,7 @@ final class CallFormatTest {
                 "tidemark-call 1;/lib;/;1:2;7;18446744073709551615;| ends before the last",
                 "tidemark-call 1;/lib;/;1:2;7;999999999;a;| ends before the last",
                 "tidemark-call 1;/lib;/;1:2;7;1;a;1;PATH=/bin;| TIDEMARK_",
-                "tidemark-call 1;/lib;/;1:2;7;1;a;0;more;| goes on",
+                "tidemark-call 1;/lib;/;1:2;7;1;a;0;more;| more bytes",
                 "tidemark-call 1;/lib;/;1:2;7;1;a| ends within",
             })
     void bytes_thatAreNoCall_areRefusedWithTheReason(String text, String reason) {

@@ -158,7 +158,7 @@ class KmipKeyProviderTest extends KeyProviderContract {
         String secret = kms.keys.keepSecretData(ALICE, "password", new byte[32]);
 
         assertThat(failure(KeyReference.named("of-24-bytes"), Reason.WRONG)).hasMessageContaining("24 bytes");
-        assertThat(failure(new KeyReference(null, secret, null), Reason.WRONG)).hasMessageContaining("no AES key");
+        assertThat(failure(new KeyReference(null, secret, null), Reason.WRONG)).hasMessageContaining("not an AES key");
         assertThat(failure(KeyReference.named("password"), Reason.ABSENT)).hasMessageContaining("password");
     }
 
@@ -205,7 +205,7 @@ class KmipKeyProviderTest extends KeyProviderContract {
         CheckValue check = CheckValue.of(key);
         kms.keys.put(id, State.DESTROYED);
 
-        assertThat(failure(KEY, Reason.LOST)).hasMessageContaining("nobody can give it back");
+        assertThat(failure(KEY, Reason.LOST)).hasMessageContaining("it cannot be recovered");
         assertThat(failure(new KeyReference(NAME, id, check), Reason.LOST)).hasMessageContaining("was destroyed");
         assertThat(failure(new KeyReference(null, id, null), Reason.LOST).hint())
                 .hasValueSatisfying(hint -> assertThat(hint).contains("recovery key"));

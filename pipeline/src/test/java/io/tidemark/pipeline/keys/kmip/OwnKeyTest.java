@@ -194,7 +194,7 @@ final class OwnKeyTest {
         String theirs = kms.keys.keep("bob", NAME, new byte[32]);
 
         assertThat(failure(provider.create(NAME)))
-                .hasMessageContaining("takes no second key \"" + NAME + "\"")
+                .hasMessageContaining("refuses a second key \"" + NAME + "\"")
                 .satisfies(failure -> assertThat(failure.hint())
                         .hasValueSatisfying(hint -> assertThat(hint).contains("another owner", "Nothing was made")));
         assertThat(kms.keys.ids()).containsExactly(theirs);

@@ -126,7 +126,7 @@ final class VaultKeyProviderTest extends KeyProviderContract {
     void fetch_destroyedVersion_isReportedAsLost() {
         bench.vault.destroy("tidemark-prod", 1);
 
-        assertThat(bench.failure(KEY, Reason.LOST)).hasMessageContaining("nobody can give this version back");
+        assertThat(bench.failure(KEY, Reason.LOST)).hasMessageContaining("this version cannot be recovered");
         assertThat(bench.failure(new KeyReference("tidemark-prod", "1", CheckValue.of(bench.key())), Reason.LOST))
                 .hasMessageContaining("was destroyed");
     }

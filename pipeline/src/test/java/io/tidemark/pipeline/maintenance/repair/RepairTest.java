@@ -111,7 +111,7 @@ final class RepairTest {
 
         RepairReport report = repair(fixture.store, Duration.ofDays(99), RunMode.APPLY);
 
-        assertThat(report.kept()).singleElement().asString().contains("no intent");
+        assertThat(report.kept()).singleElement().asString().contains("none of its intents");
         assertThat(fixture.store.names()).contains(PACK).doesNotContain(MANIFEST);
     }
 

@@ -185,7 +185,7 @@ final class RetentionPolicyTest {
         assertThat(kept(decision)).isEqualTo(backups);
         assertThat(decision.verdicts().get(0).reasons())
                 .containsExactly("a clock is wrong: here it is 2026-12-21T12:00:00Z,"
-                        + " and the last backup is of 2026-12-24T12:00:00Z");
+                        + " and the last backup is from 2026-12-24T12:00:00Z");
         assertThat(needs(decision, new Lsn(1), new Lsn(2))).isTrue();
     }
 

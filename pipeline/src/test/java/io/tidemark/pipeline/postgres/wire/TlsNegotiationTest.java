@@ -30,7 +30,7 @@ final class TlsNegotiationTest {
 
         assertThat(ready.cause())
                 .hasMessageContaining(
-                        "db1 does not speak TLS, and sslmode=prefer goes on without it on the same host only");
+                        "db1 does not speak TLS, and sslmode=prefer continues without it only on the same host");
         assertThat(channel.isOpen()).isFalse();
     }
 

@@ -88,8 +88,8 @@ final class WalAsFoundTest {
 
         assertThat(plan.through()).contains(Wal.segment(1, 8).toString());
         assertThat(plan.notes())
-                .anySatisfy(note ->
-                        assertThat(note).contains("on the way", "encryption: 1, " + OUTAGE, "archive-get opens them"));
+                .anySatisfy(note -> assertThat(note)
+                        .contains("on the way", "encryption: 1, " + OUTAGE, "archive-get decrypts them"));
     }
 
     @Test
@@ -236,7 +236,9 @@ final class WalAsFoundTest {
         storedAsFound(made);
 
         assertThat(needed(bench.plan(sources(), KeyChoice.ORIGINS)))
-                .contains("principal key \"" + TdeRecordSample.KEY + "\"", "for WAL from " + change + " on: CANNOT");
+                .contains(
+                        "principal key \"" + TdeRecordSample.KEY + "\"",
+                        "for WAL from " + change + " on: NOT AVAILABLE");
         RestoreRequest latest = RestoreRequest.latest(bench.target());
         assertThat(needed(bench.plan(sources(), latest.withTarget(new RecoveryTarget.Position(change)))))
                 .as("the record at the target is replayed too")

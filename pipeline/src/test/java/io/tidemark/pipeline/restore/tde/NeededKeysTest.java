@@ -51,7 +51,7 @@ final class NeededKeysTest {
         assertThat(needed.get(0).line()).isEqualTo("\"main\" of own (database 77), for 77_keys");
         assertThat(needed.get(1).line()).isEqualTo("\"first\" of own (database 78), for 78_keys");
         assertThat(needed.get(2).line())
-                .startsWith("\"main\" of own (database 78), for WAL from 0/3000050 on: CANNOT BE HAD from here");
+                .startsWith("\"main\" of own (database 78), for WAL from 0/3000050 on: NOT AVAILABLE from here");
         assertThat(Json.of(needed.get(2).report())).contains("\"database\":78,");
     }
 

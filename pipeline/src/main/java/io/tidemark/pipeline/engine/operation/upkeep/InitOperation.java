@@ -45,7 +45,7 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
             throw new RefusedForSafety(
                     "this host has used repository \"" + repository.name() + "\" (" + location
                             + ") before, and no repository is there now",
-                    "is its file system mounted? if the old backups are gone for good, --new-root begins anew");
+                    "is its file system mounted? if the old backups are gone for good, --new-root creates a new repository");
         }
     }
 

@@ -189,7 +189,8 @@ public record VerifyOperation(CommandContext context, ClusterSettings cluster) {
                                     ? "repository " + damaged.get(0) + " is"
                                     : "repositories " + String.join(", ", damaged) + " are")
                             + " damaged: " + first,
-                    "take a new backup now (tidemark backup): it stores again what was in the damaged packs. With a second repository, tidemark verify --repair mends the old backups too");
+                    "take a new backup now (tidemark backup): it stores again what was in the damaged packs. With a second"
+                            + " repository, tidemark verify --repair fixes the old backups too");
         }
         return Stream.concat(
                         all.stream().map(Verified::failure).filter(Objects::nonNull),
