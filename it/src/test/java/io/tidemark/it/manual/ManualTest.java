@@ -34,9 +34,13 @@ final class ManualTest {
             "docs/monitoring.md: With Nagios",
             "docs/keys.md",
             "docs/repositories.md",
-            "docs/expiry.md",
-            "docs/restore.md",
-            "docs/copies.md",
+            "docs/expiry.md: Retention",
+            "docs/restore.md: Restore and",
+            "docs/restore.md: In place",
+            "docs/copies.md: Make a copy",
+            "docs/restore.md: Over a stopped cluster",
+            "docs/restore.md: Single databases",
+            "docs/copies.md: When",
             "docs/disaster-recovery.md");
 
     /** Sections that are the same for both layouts. They are tested with only one of them, to save time. */
@@ -48,7 +52,7 @@ final class ManualTest {
             "docs/expiry.md",
             "docs/restore.md: Over a stopped cluster",
             "docs/restore.md: Single databases",
-            "docs/copies.md",
+            "docs/copies.md: When",
             "docs/disaster-recovery.md: When the server runs again");
 
     private static final String ACCIDENT = "2026-11-27 02:59:00+01:00";
