@@ -407,7 +407,12 @@ public final class Cluster implements AutoCloseable {
     public PostgresServer newServer(Map<String, String> settings, String... initdb) {
         environment.scratch().given(name + "/data");
         PostgresServer server = serverOn("data");
-        environment.templates().initialize(server, postgres(), directory.resolve("password"), List.of(initdb));
+        List<String> options = new ArrayList<>(List.of(initdb));
+        // Scenarios switch segments often, and the zeros that fill them take long at the default size of 16 MB.
+        if (!Effort.atLeast(2) && options.stream().noneMatch(option -> option.startsWith("--wal-segsize"))) {
+            options.add("--wal-segsize=4");
+        }
+        environment.templates().initialize(server, postgres(), directory.resolve("password"), options);
         Map<String, String> all = new LinkedHashMap<>(Map.of(
                 "archive_mode", "on",
                 "archive_command", product.archiveCommand(),
