@@ -187,6 +187,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <includes>
+                <include>io/tidemark/pipeline/Harm*.class</include>
                 <include>io/tidemark/pipeline/postgres/testing/**</include>
                 <include>io/tidemark/pipeline/backup/FakeCluster.class</include>
                 <include>io/tidemark/pipeline/catalog/log/MadeIndex*.class</include>

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /** What can happen to a stored object. */
-enum Harm {
+public enum Harm {
     FLIPPED_BIT,
     CUT,
     SWAPPED,
     DELETED;
 
     /** @param other another sealed object of the same repository */
-    void to(Path object, Path other) throws IOException {
+    public void to(Path object, Path other) throws IOException {
         byte[] bytes = Files.readAllBytes(object);
         Files.delete(object);
         switch (this) {

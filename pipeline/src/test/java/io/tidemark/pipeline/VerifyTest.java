@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -222,14 +223,26 @@ final class VerifyTest {
         assertThat(restored.said()).doesNotContain("damaged");
     }
 
-    @Test
-    void corruptKeys_areAttributedToTheBackupsThatNameThem() throws IOException {
+    @ParameterizedTest
+    @EnumSource(Harm.class)
+    void harmedKeys_areAttributedToTheBackupsThatNameThem(Harm harm) throws IOException {
         for (Path keys : objects("/tde-keys/")) {
-            Harm.FLIPPED_BIT.to(keys, keys);
+            harm.to(keys, object("/intent/0"));
         }
-
         assertThat(texts(verified(4), "damagedBackups")).containsExactly(last);
         assertThat(texts(verified(0, "--repair"), "damage")).isEmpty();
+    }
+
+    @Test
+    void deletedKeys_costNoLaterBackup() throws IOException {
+        for (Path keys : objects("/tde-keys/")) {
+            Files.delete(keys);
+        }
+        verified(4);
+
+        String next = label(cluster.backup());
+
+        assertThat(verified(0, "--backup", next).getAsJsonArray("damage")).isEmpty();
     }
 
     @Test
@@ -380,17 +393,22 @@ final class VerifyTest {
     }
 
     @Test
-    void missingKeyOfPgTde_isNoDamage() throws IOException {
-        for (Path keys : objects("/tde-keys/")) {
-            Files.delete(keys);
-        }
-        cluster.loseKeyRing();
-        try {
-            assertThat(texts(verified(5), "notChecked")).hasSize(1);
-        } finally {
-            cluster.bringKeyRing();
-        }
-        assertThat(objects("/damage/")).isEmpty();
+    void missingKeyOfPgTde_isNoDamage(@TempDir Path scratch) throws IOException {
+        RecordedCluster keyless = new RecordedCluster(scratch);
+        keyless.set("cluster.prod.tde.keep-internal-keys=false");
+        keyless.must("init", "--without-recovery-key");
+        keyless.at("keys").archive("89");
+        keyless.backup();
+        keyless.at("crashed").archive("AB");
+        keyless.leave("C");
+        keyless.loseKeyRing();
+        keyless.push(segment('C'));
+
+        Ended ended = keyless.run("verify", "--json");
+
+        assertThat(ended.code()).as(ended.said()).isEqualTo(5);
+        assertThat(texts(system(ended), "notChecked")).hasSize(1);
+        assertThat(texts(system(ended), "damage")).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.tde;
 
+import com.google.gson.JsonPrimitive;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.Facts;
@@ -76,6 +77,13 @@ public final class CaptureReader {
     /** Returns the facts of a capture, without its files. Fails with {@link ObjectMissing} if there is no such capture. */
     public Mono<Facts> facts(Node node, CaptureName capture) {
         return objects.facts(new CatalogName.Capture(system, node, capture).objectName());
+    }
+
+    /** Returns whether internal keys were stored with a capture. Captures of earlier builds do not say so. */
+    public Mono<Boolean> hadKeys(Node node, CaptureName capture) {
+        return facts(node, capture)
+                .map(facts ->
+                        facts.json().get(Captures.KEYS_KEPT) instanceof JsonPrimitive kept && kept.getAsBoolean());
     }
 
     /** Returns the files of a capture. Fails with {@link ObjectMissing} if there is no such capture. */

@@ -41,6 +41,9 @@ public final class Captures {
     static final String KIND = "tde";
     static final String KEYS_KIND = "tde-keys";
 
+    /** The fact of a capture that says whether its second object was stored. */
+    static final String KEYS_KEPT = "keysKept";
+
     /**
      * The largest size of each of the two objects, expanded, because a reader holds the whole object in memory. That is enough
      * for the keys of about eight hundred thousand relations.
@@ -138,7 +141,7 @@ public final class Captures {
     public Mono<Void> put(
             Destination into, CaptureName name, TdeFiles files, Scope scope, @Nullable OpenedFiles opened) {
         TdeFiles kept = files.within(scope);
-        Mono<Void> keys = opened == null || !opened.closed().isEmpty() && isNothing(opened.keys())
+        Mono<Void> keys = opened == null || !hasKeysToKeep(opened)
                 ? Mono.empty()
                 : putKeys(into, new CatalogName.CaptureKeys(system, node, name), opened.keys());
         CatalogName.Capture capture = new CatalogName.Capture(system, node, name);
@@ -157,6 +160,10 @@ public final class Captures {
                                         scope,
                                         opened),
                                 compress)));
+    }
+
+    private static boolean hasKeysToKeep(OpenedFiles opened) {
+        return opened.closed().isEmpty() || !isNothing(opened.keys());
     }
 
     private static boolean isNothing(InternalKeys keys) {
@@ -291,6 +298,7 @@ public final class Captures {
             }
         }
         Facts facts = common.with("complete", new JsonPrimitive(scope == Scope.FULL))
+                .with(KEYS_KEPT, new JsonPrimitive(opened != null && hasKeysToKeep(opened)))
                 .with("principal", principal)
                 .with("internal", fingerprints);
         if (fingerprints.size() < MOST_FINGERPRINTS) {

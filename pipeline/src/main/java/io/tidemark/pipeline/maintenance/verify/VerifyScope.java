@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.verify;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -12,6 +13,7 @@ import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.NeededWal;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -19,6 +21,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.sinks.ObjectName;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -179,12 +183,28 @@ final class VerifyScope implements AutoCloseable {
         return wal == null ? damage : damage.withSegments(wal.usersOf(damage.object()));
     }
 
-    /** Adds the captures that manifests or the segments that were read name, and that are missing. */
+    /** Adds the captures that manifests or the segments that were read name, and that are missing or have lost their internal keys. */
     void end(Verdicts verdicts) {
         Stream.concat(needs.captures().stream(), wal == null ? Stream.empty() : wal.captures().stream())
                 .distinct()
-                .filter(capture -> !storedCaptures.containsKey(capture))
-                .forEach(capture -> verdicts.add(ofCapture(Damage.missing(capture, clock.instant()))));
+                .flatMap(capture ->
+                        storedCaptures.containsKey(capture) ? lostKeys(capture).stream() : Stream.of(capture))
+                .forEach(missing -> verdicts.add(ofCapture(Damage.missing(missing, clock.instant()))));
+    }
+
+    /** A capture that cannot be read is reported by its own unit. */
+    private Optional<CatalogName> lostKeys(CatalogName stored) {
+        if (!(stored instanceof CatalogName.Capture capture)) {
+            return Optional.empty();
+        }
+        CatalogName keys = new CatalogName.CaptureKeys(capture.system(), capture.node(), capture.capture());
+        return storedCaptures.containsKey(keys)
+                ? Optional.empty()
+                : awaitOptional(new CaptureReader(objects, capture.system())
+                        .hadKeys(capture.node(), capture.capture())
+                        .onErrorComplete(Unreadable::isAboutOneObject)
+                        .filter(had -> had)
+                        .map(had -> keys));
     }
 
     /** Whether a name is that of a segment which should be there. Its entry in the list of verified objects is the proof of that. */
