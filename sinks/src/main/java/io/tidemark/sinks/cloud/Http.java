@@ -104,17 +104,20 @@ public final class Http {
             var unused = sink.onCancel(() -> {
                 cancelled.set(true);
                 running.cancel(true);
+                // If the head has arrived, it is too late to cancel the request, and nobody will get the answer. Only a
+                // subscriber of its body can
+                // close the connection.
+                var ignored = running.thenAccept(response -> JdkFlowAdapter.flowPublisherToFlux(response.body())
+                        .onErrorComplete()
+                        .subscribe()
+                        .dispose());
             });
             var unusedToo = running.whenComplete((response, error) -> {
                 if (error == null) {
                     Flux<ByteBuffer> body = JdkFlowAdapter.flowPublisherToFlux(response.body())
                             .map(Http::joined)
                             .onErrorMap(broken -> failure(request, broken));
-                    if (cancelled.get()) {
-                        body.take(1).onErrorComplete().subscribe().dispose();
-                    } else {
-                        sink.success(new Answer(response.statusCode(), response.headers(), body));
-                    }
+                    sink.success(new Answer(response.statusCode(), response.headers(), body));
                 } else if (!cancelled.get()) {
                     sink.error(error);
                 }
