@@ -50,6 +50,8 @@ final class BarmanAdvice {
         String name = setting.name();
         if (name.isEmpty()) {
             target.remark(setting, "is not a setting, and was left out");
+        } else if (name.endsWith("_script") && setting.value().contains("barman-cloud-")) {
+            target.remark(setting, "copies to a cloud: configure that bucket as a second repository");
         } else if (name.endsWith("_script")) {
             target.remark(
                     setting,

@@ -177,6 +177,10 @@ final class BarmanTranslation {
             least.ifPresent(target::unneeded);
             return KeptHistory.Rule.EVERYTHING;
         }
+        return retention(policy, least, target);
+    }
+
+    static KeptHistory.Rule retention(ToolSetting policy, Optional<ToolSetting> least, TranslationTarget target) {
         Matcher count = REDUNDANCY.matcher(policy.value());
         Matcher window = WINDOW.matcher(policy.value());
         Optional<ToolSetting> wrong = least.filter(one -> !one.value().matches("[0-9]{1,5}"));

@@ -1,13 +1,21 @@
 package io.tidemark.pipeline.extras.migration;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Translates a repository in Azure or Google Cloud. Sources: pgBackRest's "Configuration Reference", and STORAGES.md of WAL-G 3.0. */
+/** Translates a repository in Azure or Google Cloud. Sources: pgBackRest's "Configuration Reference", STORAGES.md of WAL-G 3.0, and barman/cloud_providers of Barman 3.17. */
 record CloudRepository(String name, SettingList settings, TranslationTarget target) {
     private static final Pattern PLACE = Pattern.compile("(?:[a-z]+://)?([^/]*)/*(.*)", Pattern.DOTALL);
+    /** The account is the first word of the host's name, or with an emulator of the path. The groups are endpoint, account, container and path. */
+    private static final List<Pattern> AZURE_URLS = List.of(
+            Pattern.compile("(https?://([^/.@]+)\\.blob\\.[^/@]+)/([^/?]+)/*([^?]*).*"),
+            Pattern.compile("(https?://[^/@]+)/([^/?]+)/([^/?]+)/*([^?]*).*"));
+
+    private static final Pattern IN_CONNECTION_STRING =
+            Pattern.compile("(?:^|;)(AccountKey|SharedAccessSignature)=([^;]+)");
     private static final String PUBLIC_AZURE = "blob.core.windows.net";
     private static final Map<String, String> AZURE_CLOUDS = Map.of(
             "AzurePublicCloud",
@@ -91,8 +99,61 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
             secret(key.isPresent() ? "key" : "sas", key.or(() -> sas).orElseThrow());
             return;
         }
+        azureIdentity(prefix);
+    }
+
+    /** @param url {@code https://account.blob.core.windows.net/container/path} */
+    void azureOfBarman(ToolSetting url) {
+        Matcher parts = AZURE_URLS.stream()
+                .map(form -> form.matcher(url.value()))
+                .filter(Matcher::matches)
+                .findFirst()
+                .orElse(null);
+        if (parts == null) {
+            target.remark(
+                    url, "has a URL that is not one of S3, Azure or Google Cloud: configure a place under repository");
+            return;
+        }
+        place("azure", "container", url, Optional.of(url.with(parts.group(3))), parts.group(4));
+        account(url, Optional.of(url.with(parts.group(2))));
+        if (!parts.group(1).endsWith("." + PUBLIC_AZURE)) {
+            endpoint("azure", url.with(parts.group(1)), "");
+        }
+        settings.take("--azure-credential").ifPresentOrElse(this::azureCredential, () -> azureVariables(url));
+    }
+
+    private void azureCredential(ToolSetting option) {
+        if (option.value().equals("azure-cli")) {
+            target.remark(
+                    option,
+                    "uses the login of Azure's command line, which Tidemark cannot use: set " + key("azure.identity")
+                            + ", or key or sas beside it");
+        } else {
+            azureIdentity(option);
+        }
+    }
+
+    /** Barman takes a connection string first, then a signature, then a key. */
+    private void azureVariables(ToolSetting url) {
+        Optional<ToolSetting> secret = settings.take("AZURE_STORAGE_CONNECTION_STRING")
+                .flatMap(CloudRepository::secretIn)
+                .or(() -> settings.takeFirst("AZURE_STORAGE_SAS_TOKEN", "AZURE_STORAGE_KEY"));
+        secret.ifPresentOrElse(
+                one -> secret(one.name().matches("AccountKey|.*_KEY") ? "key" : "sas", one), () -> azureIdentity(url));
+    }
+
+    private static Optional<ToolSetting> secretIn(ToolSetting connectionString) {
+        Matcher part = IN_CONNECTION_STRING.matcher(connectionString.value());
+        SettingPlace place = connectionString.place();
+        return part.find()
+                ? Optional.of(new ToolSetting(
+                        place.line() == 0 ? place.hidden() : place.ofWord(), "", part.group(1), part.group(2)))
+                : Optional.empty();
+    }
+
+    private void azureIdentity(ToolSetting about) {
         Optional<ToolSetting> federated = settings.take("AZURE_FEDERATED_TOKEN_FILE");
-        target.set(key("azure.identity"), federated.orElse(prefix), federated.isPresent() ? "workload" : "managed");
+        target.set(key("azure.identity"), federated.orElse(about), federated.isPresent() ? "workload" : "managed");
         Optional<ToolSetting> clientSecret = settings.take("AZURE_CLIENT_SECRET");
         clientSecret.ifPresent(one -> target.remark(
                 one,
@@ -104,7 +165,7 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     }
 
     /** @param prefix {@code gs://bucket/path} */
-    void googleOfWalG(ToolSetting prefix) {
+    void google(ToolSetting prefix) {
         place("gcs", "bucket", prefix);
         settings.take("GOOGLE_APPLICATION_CREDENTIALS")
                 .ifPresentOrElse(

@@ -67,10 +67,11 @@ final class FoundSettings {
         new TreeMap<>(environment)
                 .forEach((name, value) -> variables.add(new ToolSetting(SettingPlace.ENVIRONMENT, "", name, value)));
         // WAL-G shares variables such as PGUSER and AWS_REGION with other programs. They count only if there are also
-        // variables of WAL-G itself.
-        boolean isOfWalG = variables.stream().anyMatch(FoundSettings::isOfWalG);
+        // variables of WAL-G itself, or calls of barman-cloud.
+        boolean areRead =
+                variables.stream().anyMatch(FoundSettings::isOfWalG) || found.settings.containsKey(Tool.BARMAN_CLOUD);
         variables.stream()
-                .filter(one -> isOfWalG || one.name().startsWith(PGBACKREST))
+                .filter(one -> areRead || one.name().startsWith(PGBACKREST))
                 .forEach(found::variable);
         return found;
     }
@@ -163,7 +164,20 @@ final class FoundSettings {
                 ? ini(file, IniText.read(text, file, form))
                 : variables(VariableText.read(text, file, form))
                         || server(file)
-                        || yaml(YamlText.read(text, file, form));
+                        || yaml(YamlText.read(text, file, form))
+                        || script(text, file, form);
+    }
+
+    /** Reads a script or crontab that calls barman-cloud, or a file with the variables for its credentials. */
+    private boolean script(String text, Path file, SettingPlace.Form form) {
+        List<ToolSetting> variables = VariableText.read(text, file, form);
+        List<ToolSetting> calls = BarmanCloudCall.lines(text, file, form);
+        if (calls.isEmpty() && variables.stream().noneMatch(one -> one.name().matches("(AWS|AZURE|GOOGLE)_.*"))) {
+            return false;
+        }
+        variables.forEach(this::variable);
+        calls.forEach(call -> inCommand(call.place(), call.value()));
+        return true;
     }
 
     private boolean variables(List<ToolSetting> variables) {
@@ -212,6 +226,10 @@ final class FoundSettings {
 
     private void inCommand(SettingPlace place, String command) {
         inCommands.add(place);
+        ToolSetting line = new ToolSetting(place, "", "", command);
+        if (!BarmanCloudCall.in(line).isEmpty()) {
+            put(Tool.BARMAN_CLOUD, line);
+        }
         for (String assignment : CallingCommand.of(command).assignments()) {
             int equals = assignment.indexOf('=');
             String name = assignment.substring(0, equals);

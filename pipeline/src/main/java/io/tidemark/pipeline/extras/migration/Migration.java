@@ -35,6 +35,7 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
             PgBackRestTranslation.translate(found.of(Tool.PGBACKREST), target);
         }
         BarmanTranslation.translate(found.of(Tool.BARMAN), target);
+        BarmanCloudTranslation.translate(found.of(Tool.BARMAN_CLOUD), found.of(Tool.WAL_G), target);
         List<String> clusters = draft.names("cluster");
         String only = clusters.size() == 1 ? clusters.get(0) : nameOf(found);
         WalGTranslation.translate(found.of(Tool.WAL_G), only, target);

@@ -5,6 +5,8 @@ enum Tool {
     PGBACKREST,
     WAL_G,
     BARMAN,
+    /** Lines for the shell that call a {@code barman-cloud-…} program. */
+    BARMAN_CLOUD,
     POSTGRESQL,
     PATRONI
 }

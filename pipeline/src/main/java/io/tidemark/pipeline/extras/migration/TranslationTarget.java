@@ -151,11 +151,11 @@ final class TranslationTarget {
      * Returns the stanzas or servers to translate, by name: all of them, or the one that the user asked for. If there is only
      * one, it gets the name that the user gave.
      */
-    Map<String, List<ToolSetting>> chosen(Map<String, List<ToolSetting>> sections) {
+    <T> Map<String, T> chosen(Map<String, T> sections) {
         if (only == null || sections.isEmpty()) {
             return sections;
         }
-        Map<String, List<ToolSetting>> chosen = new LinkedHashMap<>();
+        Map<String, T> chosen = new LinkedHashMap<>();
         sections.forEach((name, section) -> {
             if (sections.size() == 1 || name(name).equals(name(only))) {
                 chosen.put(only, section);

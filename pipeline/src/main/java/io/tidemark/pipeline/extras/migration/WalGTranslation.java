@@ -117,7 +117,7 @@ final class WalGTranslation {
             names.add("azure");
         });
         settings.take("GS_PREFIX").ifPresent(place -> {
-            new CloudRepository("google", settings, target).googleOfWalG(place);
+            new CloudRepository("google", settings, target).google(place);
             names.add("google");
         });
         for (String other : List.of("SSH_PREFIX", "SWIFT_PREFIX", "OSS_PREFIX")) {
