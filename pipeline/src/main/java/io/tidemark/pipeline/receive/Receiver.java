@@ -57,7 +57,8 @@ public final class Receiver {
      *
      * @param tool the name of this program, for the facts of objects
      */
-    public record Tools(Clock clock, Scheduler timer, Compress compress, String tool, EventLog events) {}
+    public record Tools(
+            Clock clock, Scheduler timer, Compress compress, String tool, EventLog events, Heartbeat heartbeat) {}
 
     /** What a receiver does if it cannot begin, and waiting would not help. */
     public enum Refusal {
@@ -115,7 +116,8 @@ public final class Receiver {
         return hosts.size();
     }
 
-    private static void attempt(List<RuntimeException> failures, Runnable steps) {
+    private void attempt(List<RuntimeException> failures, Runnable steps) {
+        tools.heartbeat().nextStepWithin(Heartbeat.WHILE_CONNECTING);
         try {
             steps.run();
         } catch (TidemarkException | StoreException | CryptoException failure) {

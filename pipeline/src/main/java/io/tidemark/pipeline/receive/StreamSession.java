@@ -68,7 +68,9 @@ final class StreamSession {
         warnOfCommits();
         while (true) {
             try (PieceWriter writer = new PieceWriter(primary, targets, tools, search.in(next))) {
-                next = search.firstLackingFrom(stream(primary.segmentAt(next).timeline(), writer));
+                Lsn end = stream(primary.segmentAt(next).timeline(), writer);
+                tools.heartbeat().nextStepWithin(Heartbeat.WHILE_CONNECTING);
+                next = search.firstLackingFrom(end);
             }
         }
     }
@@ -142,6 +144,7 @@ final class StreamSession {
     }
 
     private void take(List<WalStream.Message> messages, @Nullable Lsn end, WalStream stream, PieceWriter writer) {
+        tools.heartbeat().nextStepWithin(Heartbeat.WHILE_STREAMING);
         Lsn before = writer.stored();
         boolean isAsked = false;
         for (WalStream.Message message : messages) {

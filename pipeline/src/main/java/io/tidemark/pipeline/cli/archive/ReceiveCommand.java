@@ -8,7 +8,9 @@ import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.ReceiveOperation;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ReplicationSlot;
+import io.tidemark.pipeline.receive.Heartbeat;
 import io.tidemark.pipeline.receive.Receiver;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,6 +38,13 @@ public final class ReceiveCommand implements Verb {
                     "Store WAL at once, as a synchronous standby that is named like the slot. No commit is lost then, but commits wait while the receiver or a store is down.")
     boolean synchronous;
 
+    @Option(
+            names = "--heartbeat-file",
+            paramLabel = "FILE",
+            description = "Touch this file every 5 seconds unless the receiver hangs, for a liveness probe.")
+    @Nullable
+    Path heartbeatFile;
+
     @Override
     public String whatIsLeft() {
         return ": the replication slot stays, and keeps WAL on the server until the receiver runs again";
@@ -52,7 +61,12 @@ public final class ReceiveCommand implements Verb {
         ReceiveRules rules = configured.with(
                 slot == null ? configured.slot() : slot,
                 synchronous ? ReceiveRules.Commits.WAIT : configured.commits());
-        new ReceiveOperation(context, context.cluster(), rules).run(Receiver.Refusal.ENDS_IT);
+        try (Heartbeat heartbeat = new Heartbeat(context.files())) {
+            if (heartbeatFile != null) {
+                heartbeat.showIn(context.workingDirectory().resolve(heartbeatFile));
+            }
+            new ReceiveOperation(context, context.cluster(), rules).run(Receiver.Refusal.ENDS_IT, heartbeat);
+        }
         return ExitCode.DONE;
     }
 }

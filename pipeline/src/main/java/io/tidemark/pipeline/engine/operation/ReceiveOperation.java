@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.receive.Heartbeat;
 import io.tidemark.pipeline.receive.Receiver;
 import io.tidemark.pipeline.stage.Compress;
 import java.util.List;
@@ -16,6 +17,11 @@ import reactor.core.publisher.Mono;
 public record ReceiveOperation(CommandContext context, ClusterSettings cluster, ReceiveRules rules) {
     /** Runs until its thread is interrupted, or fails as {@link Receiver.Refusal} says. */
     public void run(Receiver.Refusal refusal) {
+        run(refusal, new Heartbeat(context.files()));
+    }
+
+    /** Does the same, and tells the heartbeat of each step. */
+    public void run(Receiver.Refusal refusal, Heartbeat heartbeat) {
         List<Mono<Repository>> required = context.configuration().repositories(List.of()).stream()
                 .filter(repository -> repository.requirement() == Requirement.REQUIRED)
                 .map(repository -> Mono.defer(() -> context.open(cluster, repository)))
@@ -30,7 +36,8 @@ public record ReceiveOperation(CommandContext context, ClusterSettings cluster, 
                 context.files(),
                 new Compress(context.configuration().compression().level(), context.cpu()),
                 "tidemark " + ProductVersion.text(),
-                context.events().ofCluster(cluster.name()));
+                context.events().ofCluster(cluster.name()),
+                heartbeat);
         new Receiver(
                         rules,
                         () -> context.connection(
