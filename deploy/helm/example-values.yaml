@@ -20,6 +20,8 @@ config:
 clusters:
   prod:
     password: { name: prod-passwords, key: tidemark }
+    # With pg_tde:
+    # tdeSecret: prod-tde
     backup: { schedule: "30 2 * * *" }
     expire: { schedule: "0 6 * * *" }
     verify: { schedule: "0 1 * * 6", shards: 2 }

@@ -66,6 +66,7 @@ spec:
             - { name: data, mountPath: /var/lib/postgresql/data }
             - { name: config, mountPath: /etc/tidemark, readOnly: true }
             - { name: keys, mountPath: /run/keys, readOnly: true }
+            - { name: tde, mountPath: /run/tde, readOnly: true }
             # The daemon's socket is here.
             - { name: state, mountPath: /state }
             - { name: socket, mountPath: /var/run/postgresql }
@@ -79,6 +80,10 @@ spec:
             - *directory
             - *state
             - { name: TIDEMARK_DAEMON__METRICS, value: "0.0.0.0:9797" }
+            # This is for commands that connect, such as `kubectl exec prod-0 -c tidemark -- /opt/tidemark/bin/tidemark check`.
+            - name: PGPASSWORD
+              valueFrom:
+                secretKeyRef: { name: prod-passwords, key: tidemark }
           ports: [{ name: tidemark, containerPort: 9797 }]
           livenessProbe:
             httpGet: { path: /health, port: tidemark }
@@ -102,6 +107,8 @@ spec:
             - --ssl=on
             - --ssl_cert_file=/run/keys/server.crt
             - --ssl_key_file=/run/keys/server.key
+            # With pg_tde:
+            # - --shared_preload_libraries=pg_tde
           env:
             - *pgdata
             - *directory
@@ -127,6 +134,8 @@ spec:
         - { name: config, configMap: { name: tidemark } }
         # 288 is mode 0440.
         - { name: keys, secret: { secretName: tidemark-keys, defaultMode: 288 } }
+        # pg_tde's key ring or KMIP certificates. Without pg_tde, this Secret need not exist.
+        - { name: tde, secret: { secretName: prod-tde, defaultMode: 288, optional: true } }
         - { name: state, emptyDir: {} }
         - { name: socket, emptyDir: {} }
         - { name: tmp, emptyDir: {} }

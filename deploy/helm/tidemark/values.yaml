@@ -14,6 +14,7 @@ keysSecret: ""
 clusters: {}
 #  prod:
 #    password: { name: prod-backup-role, key: password }   # an entry of a Secret, for the role of cluster.prod.connection
+#    tdeSecret: prod-tde   # with pg_tde: a Secret with its key ring or KMIP certificates, which backup and rehearse get in /run/tde
 #    backup:   { schedule: "30 2 * * *", args: [--checkpoint, fast] }
 #    expire:   { schedule: "0 6 * * *", serviceAccountName: may-delete }
 #    verify:   { schedule: "0 1 * * 6", shards: 4, parallelism: 2 }

@@ -19,6 +19,8 @@ app.kubernetes.io/part-of: {{ .cluster | quote }}
 {{- $values := .root.Values -}}
 {{- $keys := .own.keysSecret | default $values.keysSecret -}}
 {{- $rehearsal := eq .verb "rehearse" -}}
+{{- /* The other commands need none of pg_tde's keys. */ -}}
+{{- $tde := has .verb (list "backup" "rehearse") | ternary (get $values.clusters .cluster).tdeSecret "" -}}
 {{- if not (hasKey ($values.config.cluster | default dict) .cluster) -}}
 {{- fail (printf "clusters.%s has no counterpart in the configuration: add config.cluster.%s" .cluster .cluster) -}}
 {{- end -}}
@@ -65,6 +67,9 @@ spec:
         {{- if $rehearsal }}
         - --scratch=/scratch
         {{- end }}
+        {{- if eq .verb "receive" }}
+        - --heartbeat-file=/state/heartbeat
+        {{- end }}
         {{- range .own.args }}
         {{- /* Kubernetes would replace $(NAME) and $$, also in a query. */}}
         - {{ replace "$" "$$" . | quote }}
@@ -82,6 +87,15 @@ spec:
         {{- with $values.env }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      {{- if eq .verb "receive" }}
+      {{- /* The receiver touches the file every 5 seconds unless it hangs, also while the server or a store is away. */}}
+      livenessProbe:
+        exec:
+          command: [/bin/sh, -c, '[ -n "$(find /state/heartbeat -mmin -1)" ]']
+        initialDelaySeconds: 30
+        timeoutSeconds: 10
+        periodSeconds: 20
+      {{- end }}
       resources:
         {{- toYaml (.own.resources | default ($rehearsal | ternary $values.rehearsalResources $values.resources)) | nindent 8 }}
       securityContext:
@@ -96,6 +110,9 @@ spec:
         {{- if $keys }}
         - { name: keys, mountPath: /run/keys, readOnly: true }
         {{- end }}
+        {{- if $tde }}
+        - { name: tde, mountPath: /run/tde, readOnly: true }
+        {{- end }}
         {{- if $rehearsal }}
         - { name: scratch, mountPath: /scratch }
         {{- end }}
@@ -109,6 +126,9 @@ spec:
     {{- if $keys }}
     {{- /* 288 is mode 0440. The files belong to root and to fsGroup. Tidemark refuses the default mode, with which everybody may read. */}}
     - { name: keys, secret: { secretName: {{ $keys | quote }}, defaultMode: 288 } }
+    {{- end }}
+    {{- if $tde }}
+    - { name: tde, secret: { secretName: {{ $tde | quote }}, defaultMode: 288 } }
     {{- end }}
     {{- if $rehearsal }}
     - name: scratch

@@ -11,7 +11,7 @@ spec:
   {{- /* A replication slot has one reader at a time. */}}
   replicas: 1
   strategy: { type: Recreate }
-  {{- /* The receiver has no port to probe. It ends if its first attempt shows a mistake, and then never counts as available. */}}
+  {{- /* The receiver ends if its first attempt shows a mistake, and then never counts as available. */}}
   minReadySeconds: 30
   selector:
     matchLabels: {{- include "tidemark.labels" $receiver | nindent 6 }}

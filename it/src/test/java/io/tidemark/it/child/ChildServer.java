@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,6 +113,15 @@ public final class ChildServer {
             throw new IllegalStateException(e);
         }
         process = null;
+    }
+
+    /** Sends a signal, such as {@code STOP}, to the server and its child processes. */
+    public void signal(String name) throws IOException, InterruptedException {
+        Process running = Objects.requireNonNull(process, "it does not run");
+        List<String> words =
+                new ArrayList<>(List.of("sh", "-c", "kill -s \"$@\"", "sh", name, Long.toString(running.pid())));
+        running.descendants().forEach(child -> words.add(Long.toString(child.pid())));
+        new ProcessBuilder(words).start().waitFor();
     }
 
     /** Kills the server and its child processes with kill -9, and waits until it has ended. */

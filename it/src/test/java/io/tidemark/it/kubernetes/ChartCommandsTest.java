@@ -3,6 +3,7 @@ package io.tidemark.it.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.cluster.Cluster;
@@ -18,20 +19,26 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the example's server and each of the chart's commands, then loses the server's volume. The repository is in a scripted Google Cloud. */
+/** Runs the example's server and each of the chart's commands, then loses the server's volume. The repository is in a scripted Google Cloud. With {@code -Dtidemark.encrypted=true}, the server has pg_tde. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class ChartCommandsTest {
     private static final String PASSWORD = "password-of-a-test";
@@ -39,7 +46,11 @@ final class ChartCommandsTest {
     private final int port = ChildServer.freePort();
     private final int metrics = ChildServer.freePort();
     private final List<ChildServer> running = new ArrayList<>();
-    private final ScriptedHttp bucket = new ScriptedHttp(new ScriptedGcs());
+    private final ScriptedGcs google = new ScriptedGcs();
+    private final AtomicBoolean storeIsAway = new AtomicBoolean();
+    private final ScriptedHttp bucket =
+            new ScriptedHttp(call -> storeIsAway.get() ? ScriptedHttp.Reply.of(503, "") : google.apply(call));
+    private final Map<String, Map<String, String>> sources = new HashMap<>();
     private final Ledger ledger = new Ledger(39);
 
     @TempDir
@@ -47,6 +58,7 @@ final class ChartCommandsTest {
 
     private List<JsonObject> objects;
     private PodRunner node;
+    private @Nullable ChartTde tde;
 
     @BeforeEach
     void render(TestEnvironment environment) throws Exception {
@@ -70,7 +82,13 @@ final class ChartCommandsTest {
                 rehearse: { args: [--pg-bin, %s, --amcheck, "off", --sql, "SELECT $$a$$ = 'a'"] }
                 receive: { args: [--synchronous] }
             """.formatted(port, bucket.endpoint(), PodRunner.PG_BIN));
-        objects = Chart.objects("--values", values.toString());
+        boolean isEncrypted = Boolean.getBoolean("tidemark.encrypted");
+        tde = isEncrypted ? new ChartTde(environment) : null;
+        objects = Chart.objects(
+                "--values",
+                values.toString(),
+                "--set",
+                "clusters.prod.tdeSecret=" + (isEncrypted ? ChartTde.SECRET : ""));
         String configuration = Chart.at(Chart.find(objects, "ConfigMap", "tidemark"), "data")
                 .get("tidemark.yaml")
                 .getAsString();
@@ -79,33 +97,37 @@ final class ChartCommandsTest {
         try (Cluster spare = Cluster.of(environment)) {
             Path recovery = spare.directory().resolve("safe/recovery.key");
             spare.run("keys", "recovery-key", "--out", recovery.toString());
-            node = new PodRunner(
-                    directory,
-                    environment.postgres(17),
+            sources.putAll(Map.of(
+                    "tidemark",
+                    Map.of("tidemark.yaml", configuration),
+                    "prod-passwords",
+                    Map.of("postgres", PASSWORD, "tidemark", PASSWORD),
+                    "tidemark-keys",
                     Map.of(
-                            "tidemark",
-                            Map.of("tidemark.yaml", configuration),
-                            "prod-passwords",
-                            Map.of("postgres", PASSWORD, "tidemark", PASSWORD),
-                            "tidemark-keys",
-                            Map.of(
-                                    "box.key",
-                                    Files.readString(spare.directory().resolve("box.key"), StandardCharsets.ISO_8859_1),
-                                    "recovery.key.pub",
-                                    Files.readString(Path.of(recovery + ".pub")),
-                                    "authority.pem",
-                                    tls.certificatePem(),
-                                    "server.crt",
-                                    tls.certificatePem(),
-                                    "server.key",
-                                    tls.keyPem())));
+                            "box.key",
+                            Files.readString(spare.directory().resolve("box.key"), StandardCharsets.ISO_8859_1),
+                            "recovery.key.pub",
+                            Files.readString(Path.of(recovery + ".pub")),
+                            "authority.pem",
+                            tls.certificatePem(),
+                            "server.crt",
+                            tls.certificatePem(),
+                            "server.key",
+                            tls.keyPem())));
         }
+        node = new PodRunner(
+                directory,
+                isEncrypted ? Path.of(System.getProperty("tidemark.pg_tde")) : environment.postgres(17),
+                sources);
     }
 
     @AfterEach
     void stop() {
         loseEverything();
         bucket.close();
+        if (tde != null) {
+            tde.close();
+        }
     }
 
     private void loseEverything() {
@@ -115,7 +137,55 @@ final class ChartCommandsTest {
 
     @Test
     void server_isBackedUpByTheJobs_andRestoresItselfWithEveryCommit() throws Exception {
-        Pod first = serverPod();
+        Pod first = newServer();
+        Pod receiver =
+                node.pod(Chart.at(Chart.find(objects, "Deployment", "tidemark-prod-receive"), "spec.template.spec"));
+        try (Connection session = connect()) {
+            ledger.create(session);
+            ledger.write(session, 20);
+            runJobs(first);
+            run(first, "restore", Map.of());
+
+            assertThat(isAlive(receiver)).as("before the receiver runs").isFalse();
+            start(receiver.command("receive", Map.of(), receiver.words("receive")), List.of());
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+            Cluster.await(
+                    session,
+                    "SELECT count(*) > 0 FROM pg_stat_replication WHERE sync_state = 'sync'",
+                    "the receiver streams");
+            probeWhileItHangs(receiver);
+
+            storeIsAway.set(true);
+            Cluster.execute(
+                    session,
+                    "BEGIN; SET LOCAL synchronous_commit = local; SELECT pg_logical_emit_message(true, 'a', 'b'); COMMIT");
+            requireNewSignOfLife(receiver);
+            storeIsAway.set(false);
+            ledger.write(session, 10);
+        }
+        running.subList(0, 2).forEach(ChildServer::kill);
+        requireNewSignOfLife(receiver);
+        loseEverything();
+
+        if (tde != null) {
+            requireRefusalWithoutKeys(server(), "restore");
+        }
+        Pod second = node.pod(server());
+        run(second, "restore", Map.of());
+        startServer(second);
+        try (Connection session = connect()) {
+            Cluster.awaitPromotion(session);
+            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+            if (tde != null) {
+                ChartTde.requireEncrypted(session);
+            }
+        }
+    }
+
+    /** Makes the cluster and its repository, and returns the pod in which it runs. */
+    private Pod newServer() throws Exception {
+        Pod first = node.pod(tde == null ? server() : ChartTde.withWritableRing(server()));
         assertThat(Chart.run(first.command("restore", Map.of(), first.words("restore")))
                         .exit())
                 .as("without a backup, no server starts")
@@ -130,43 +200,95 @@ final class ChartCommandsTest {
                 "echo $POSTGRES_PASSWORD >/tmp/password && initdb $POSTGRES_INITDB_ARGS -N -A scram-sha-256 --pwfile /tmp/password");
         exec(first, "tidemark", "/opt/tidemark/bin/tidemark", "init");
         startServer(first);
-        try (Connection session = connect()) {
-            ledger.create(session);
-            ledger.write(session, 20);
-            run(job("backup"), "backup", Map.of());
-            assertThat(exec(first, "tidemark", "/opt/tidemark/bin/tidemark", "daemon", "status"))
-                    .containsPattern("calls +[1-9][0-9]* done, 0 failed, 0 left");
-            assertThat(run(job("verify"), "verify", Map.of("JOB_COMPLETION_INDEX", "0"))
-                            + run(job("verify"), "verify", Map.of("JOB_COMPLETION_INDEX", "1")))
-                    .containsPattern("and [1-9][0-9]* other object");
-            run(job("expire"), "expire", Map.of());
-            run(job("rehearse"), "rehearse", Map.of());
-            run(first, "restore", Map.of());
-
-            Pod receiver = node.pod(
-                    Chart.at(Chart.find(objects, "Deployment", "tidemark-prod-receive"), "spec.template.spec"));
-            start(receiver.command("receive", Map.of(), receiver.words("receive")), List.of());
-            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
-            Cluster.execute(session, "SELECT pg_reload_conf()");
-            Cluster.await(
-                    session,
-                    "SELECT count(*) > 0 FROM pg_stat_replication WHERE sync_state = 'sync'",
-                    "the receiver streams");
-            ledger.write(session, 10);
+        if (tde == null) {
+            return first;
         }
-        loseEverything();
-
-        Pod second = serverPod();
-        run(second, "restore", Map.of());
-        startServer(second);
         try (Connection session = connect()) {
-            Cluster.awaitPromotion(session);
-            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+            sources.put(ChartTde.SECRET, tde.makeKeys(session, first));
+        }
+        exec(first, "postgresql", "pg_ctl", "stop");
+        loseEverything();
+        Pod next = node.pod(server());
+        Files.move(first.volume("data"), next.volume("data"), StandardCopyOption.REPLACE_EXISTING);
+        startServer(next);
+        try (Connection session = connect()) {
+            tde.useKmip(session);
+        }
+        return next;
+    }
+
+    private void runJobs(Pod server) throws Exception {
+        String backup = run(job("backup"), "backup", Map.of());
+        assertThat(exec(server, "tidemark", "/opt/tidemark/bin/tidemark", "daemon", "status"))
+                .containsPattern("calls +[1-9][0-9]* done, 0 failed, 0 left");
+        assertThat(run(job("verify"), "verify", Map.of("JOB_COMPLETION_INDEX", "0"))
+                        + run(job("verify"), "verify", Map.of("JOB_COMPLETION_INDEX", "1")))
+                .containsPattern("and [1-9][0-9]* other object");
+        run(job("expire"), "expire", Map.of());
+        run(job("rehearse"), "rehearse", Map.of());
+        Chart.Ended check =
+                Chart.run(server.command("tidemark", Map.of(), List.of("/opt/tidemark/bin/tidemark", "check")));
+        System.out.println(check.out());
+        assertThat(check.out()).contains("prod: ").doesNotContain("FAIL");
+        if (tde != null) {
+            assertThat(backup).containsPattern("[1-9][0-9]* relations decrypted");
+            assertThat(exec(server, "tidemark", "/opt/tidemark/bin/tidemark", "wal", "convert", "--dry-run"))
+                    .containsPattern("to convert +0");
+            requireRefusalWithoutKeys(
+                    Chart.at(
+                            Chart.find(objects, "CronJob", "tidemark-prod-backup"),
+                            "spec.jobTemplate.spec.template.spec"),
+                    "backup");
         }
     }
 
-    private Pod serverPod() throws IOException, InterruptedException {
-        return node.pod(Chart.at(Chart.find(objects, "StatefulSet", "prod"), "spec.template.spec"));
+    private void requireRefusalWithoutKeys(JsonObject spec, String container) throws Exception {
+        Map<String, String> keys = Objects.requireNonNull(sources.put(ChartTde.SECRET, Map.of()));
+        Pod pod = node.pod(spec);
+        sources.put(ChartTde.SECRET, keys);
+        Chart.Ended ended = Chart.run(pod.command(container, Map.of(), pod.words(container)));
+        assertThat(ended.errors()).contains("/run/tde/");
+        assertThat(ended.exit()).isEqualTo(2);
+    }
+
+    /** Stops all threads of the receiver's process, which is the last one that was started, and lets them go on again. */
+    private void probeWhileItHangs(Pod receiver) throws Exception {
+        assertThat(isAlive(receiver)).isTrue();
+        running.get(running.size() - 1).signal("STOP");
+        age(receiver);
+        assertThat(isAlive(receiver)).as("while the receiver hangs").isFalse();
+        running.get(running.size() - 1).signal("CONT");
+        requireNewSignOfLife(receiver);
+    }
+
+    private static void requireNewSignOfLife(Pod receiver) throws Exception {
+        age(receiver);
+        for (int seconds = 0; !isAlive(receiver); seconds++) {
+            assertThat(seconds).as("attempts of the probe").isLessThan(60);
+            LockSupport.parkNanos(1_000_000_000);
+        }
+    }
+
+    /** Makes the last sign of life two minutes old, so that the test need not wait for that. */
+    private static void age(Pod receiver) throws IOException {
+        Path file = receiver.volume("state").resolve("heartbeat");
+        Files.setLastModifiedTime(
+                file, FileTime.from(Files.getLastModifiedTime(file).toInstant().minusSeconds(120)));
+    }
+
+    private static boolean isAlive(Pod receiver) throws IOException, InterruptedException {
+        List<String> probe =
+                Chart.at(receiver.container("receive"), "livenessProbe.exec")
+                        .getAsJsonArray("command")
+                        .asList()
+                        .stream()
+                        .map(JsonElement::getAsString)
+                        .toList();
+        return Chart.run(receiver.command("receive", Map.of(), probe)).exit() == 0;
+    }
+
+    private JsonObject server() {
+        return Chart.at(Chart.find(objects, "StatefulSet", "prod"), "spec.template.spec");
     }
 
     private Pod job(String verb) throws IOException, InterruptedException {
@@ -199,14 +321,18 @@ final class ChartCommandsTest {
                 "--shared_buffers=16MB",
                 "--track_commit_timestamp=on",
                 "--dynamic_shared_memory_type=mmap"));
+        if (tde != null) {
+            words.add("--shared_preload_libraries=pg_tde");
+        }
         start(pod.command("postgresql", Map.of(), words), List.of(port));
     }
 
-    private void start(List<String> command, List<Integer> ports) throws IOException {
+    private ChildServer start(List<String> command, List<Integer> ports) throws IOException {
         ChildServer server =
                 new ChildServer(command, Map.of(), ports, Files.createTempFile(directory, "container", ".log"));
         running.add(server);
         server.start();
+        return server;
     }
 
     /** The server listens before it accepts connections. */

@@ -58,6 +58,14 @@ final class ChartTest {
     }
 
     @Test
+    void keysOfPgTde_goOnlyToTheJobsThatNeedThem() throws Exception {
+        assertThat(Chart.objects("--set", "clusters.prod.tdeSecret=own-keys").stream()
+                        .filter(object -> object.toString().contains("own-keys"))
+                        .map(object -> Chart.at(object, "metadata").get("name").getAsString()))
+                .containsExactlyInAnyOrder("tidemark-prod-backup", "tidemark-prod-rehearse");
+    }
+
+    @Test
     void alertsOfJobs_fireAfterAFailure_andEndWithTheNextSuccess(@TempDir Path directory) throws Exception {
         JsonObject rules = Chart.find(
                 Chart.objects("--set", "monitoring.enabled=true", "--namespace", "db"), "PrometheusRule", "tidemark");
@@ -87,7 +95,7 @@ final class ChartTest {
     void apiServer_acceptsEveryObject_withoutAWarning(@TempDir Path directory) throws Exception {
         List<JsonObject> objects = Chart.objects(
                 "--set",
-                "config.cluster.second.node=a,clusters.second.backup.schedule=@daily,clusters.second.backup.activeDeadlineSeconds=7200000,"
+                "clusters.prod.tdeSecret=prod-tde,config.cluster.second.node=a,clusters.second.backup.schedule=@daily,clusters.second.backup.activeDeadlineSeconds=7200000,"
                         + "clusters.second.backup.nodeSelector.disk=fast,tolerations[0].operator=Exists,env[0].name=A,env[0].value=b,podLabels.team=db");
         LoopbackCertificate tls = LoopbackCertificate.madeIn(directory);
         Path key = Files.writeString(directory.resolve("key"), tls.keyPem());

@@ -42,8 +42,8 @@ final class PodRunner {
     private static final String VOLUME = """
         cd "$1"
         if [ -d ..now ]; then
-            chmod "$3" ..now/* && chmod 2755 ..now && ln -s ..now ..data
-            for file in ..data/*; do ln -s "$file" .; done
+            find ..now -type f -exec chmod "$3" {} + && chmod 2755 ..now && ln -s ..now ..data
+            for file in ..data/*; do [ ! -e "$file" ] || ln -s "$file" .; done
         fi
         chown -hR "0:$2" . && chmod "$4" .
         """;
@@ -53,7 +53,7 @@ final class PodRunner {
     private final Map<String, Map<String, String>> sources;
 
     /**
-     * @param sources the entries of Secrets and ConfigMaps, by their names
+     * @param sources the entries of Secrets and ConfigMaps, by their names; read whenever a pod is made
      */
     PodRunner(Path directory, Path postgres, Map<String, Map<String, String>> sources)
             throws IOException, InterruptedException {
@@ -92,9 +92,7 @@ final class PodRunner {
             if (source != null) {
                 mode = source.has("defaultMode") ? source.get("defaultMode").getAsInt() | 0440 : mode;
                 Path hidden = Files.createDirectory(place.resolve("..now"));
-                for (Map.Entry<String, String> entry : sources.get(
-                                text(source, volume.has("secret") ? "secretName" : "name"))
-                        .entrySet()) {
+                for (Map.Entry<String, String> entry : entries(source).entrySet()) {
                     Files.writeString(hidden.resolve(entry.getKey()), entry.getValue(), StandardCharsets.ISO_8859_1);
                 }
             }
@@ -114,6 +112,11 @@ final class PodRunner {
         return new Pod(spec, volumes);
     }
 
+    private Map<String, String> entries(JsonObject source) {
+        String name = text(source, source.has("secretName") ? "secretName" : "name");
+        return source.has("optional") ? sources.getOrDefault(name, Map.of()) : sources.get(name);
+    }
+
     /** A pod with its volumes. */
     final class Pod {
         private final JsonObject spec;
@@ -122,6 +125,11 @@ final class PodRunner {
         private Pod(JsonObject spec, Path volumes) {
             this.spec = spec;
             this.volumes = volumes;
+        }
+
+        /** Returns the place of a volume on this host. */
+        Path volume(String name) {
+            return volumes.resolve(name);
         }
 
         JsonObject container(String name) {
