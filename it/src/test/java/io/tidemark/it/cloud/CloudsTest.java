@@ -193,21 +193,30 @@ final class CloudsTest {
 
     @Test
     @Order(6)
-    void commandForADirectory_loadsNothingOfTheClouds() throws Exception {
-        Product product = cluster.productWith(
-                "plain.yaml",
-                "cluster:\n  prod: {}\nrepository:\n  e: { directory: %s/copied }\n%s"
-                        .formatted(cluster.directory(), cluster.keys()));
+    void commandForADirectoryAndS3_loadsNothingOfTheClouds() throws Exception {
+        try (ScriptedS3 s3 = ScriptedS3.playing()) {
+            Path id = cluster.directory().resolve("s3.id");
+            Product product = cluster.productWith(
+                    "plain.yaml", """
+            cluster:
+              prod: {}
+            repository:
+              e: { directory: %s/copied }
+              f: { s3: { bucket: bucket, endpoint: "%s", access-key: "file:%s", secret-key: "file:%s" } }
+            %s""".formatted(cluster.directory(), s3.endpoint(), id, id, cluster.keys()));
+            Programs.Outcome init = product.with(cluster.withOwnProcesses()
+                            .programs()
+                            .with(Map.of("TIDEMARK_JAVA_OPTS", "-Xlog:class+load")))
+                    .run("init", "--without-recovery-key");
 
-        Programs.Outcome info = product.with(
-                        cluster.withOwnProcesses().programs().with(Map.of("TIDEMARK_JAVA_OPTS", "-Xlog:class+load")))
-                .run("info");
-
-        assertThat(info.output().lines().filter(line -> line.contains("LocalDirectoryStore ")))
-                .isNotEmpty();
-        assertThat(info.output()
-                        .lines()
-                        .filter(line -> line.matches(".*(sinks\\.(cloud|azure|google)|lib/cloud|java\\.net\\.http).*")))
-                .isEmpty();
+            assertThat(init.exit()).isZero();
+            assertThat(init.output().lines().filter(line -> line.matches(".*\\.(LocalDirectoryStore|S3Store) .*")))
+                    .hasSize(2);
+            assertThat(init.output()
+                            .lines()
+                            .filter(line ->
+                                    line.matches(".*(sinks\\.(cloud|azure|google)|lib/cloud|java\\.net\\.http).*")))
+                    .isEmpty();
+        }
     }
 }

@@ -44,10 +44,10 @@ final class AzureFailure {
         String said = what + ": "
                 + Http.printable(status + " " + code(error) + (message.find() ? ": " + message.group(1) : ""));
         return switch (code(error)) {
-            case "ContainerNotFound", "ContainerBeingDeleted", "InvalidResourceName" ->
+            case "ContainerNotFound", "ContainerBeingDeleted", "InvalidResourceName", "ResourceNotFound" ->
                 new StoreUnsuitable(
                         said
-                                + "\nHINT: are azure.account and azure.container right? tidemark does not create containers",
+                                + "\nHINT: check azure.account and azure.container. If the container is new, create it first: az storage container create",
                         error);
             case "AuthenticationFailed", "InvalidAuthenticationInfo", "NoAuthenticationInformation" ->
                 new AccessRefused(
@@ -79,8 +79,9 @@ final class AzureFailure {
         return switch (status) {
             case 401, 403 ->
                 new AccessRefused(
-                        said + "\nHINT: the identity needs the role Storage Blob Data Contributor on the container, a"
-                                + " signature the permissions rcwdl, and the account's firewall must admit this host",
+                        said
+                                + "\nHINT: a key must belong to this account, a signature needs the permissions rcwdl, and an identity the role"
+                                + " Storage Blob Data Contributor. The account's firewall must also admit this host",
                         error);
             case 416 -> new DamagedObject(said + "; the object is shorter than expected", error);
             case 429, 503 -> StoreUnavailable.slowDown(said, error);

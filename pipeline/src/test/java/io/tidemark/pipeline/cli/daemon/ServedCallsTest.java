@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.cli.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
@@ -20,6 +22,7 @@ import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -233,6 +236,32 @@ final class ServedCallsTest {
             assertThat(push(with.apply("azure.identity=workload"))).isInstanceOf(CallOutcome.Declined.class);
             assertThat(push(with.apply("azure.key=file:" + directory.resolve("azure.key"))))
                     .isInstanceOf(CallOutcome.Ended.class);
+        }
+    }
+
+    @Test
+    void signatureOfAzure_thatIsReplacedInItsFile_isUsedWithoutARestart() throws IOException {
+        try (ScriptedHttp azure = new ScriptedHttp(call -> ScriptedHttp.Reply.of(403, ""))) {
+            Path secret = Files.createFile(
+                    directory.resolve("azure.sas"),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replace(
+                                    "directory: " + directory.resolve("repo"),
+                                    "azure: { account: shop, container: backups, endpoint: \"" + azure.endpoint()
+                                            + "\", sas: \"file:" + secret + "\" }"));
+            CommandContext daemons = context();
+            RepositorySettings repository =
+                    daemons.configuration().repositories(List.of()).get(0);
+            for (String signature : List.of("sv=1&sig=expired", "sv=1&sig=renewed")) {
+                Files.writeString(secret, signature);
+                assertThatThrownBy(() ->
+                                daemons.open(daemons.cluster(), repository).block(LONG))
+                        .hasMessageContaining("403");
+                assertThat(azure.calls()).last().asString().endsWith(signature);
+            }
         }
     }
 }
