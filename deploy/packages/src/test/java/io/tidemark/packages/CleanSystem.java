@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A new Debian system with PostgreSQL and nothing else. Commands run in it one after the other, as root. It has no network, and
+ * A new Debian system with PostgreSQL and nothing else. Commands run in it one after the other, as root. It has no network but its own loopback, and
  * disappears with all its processes when it is closed.
  */
 final class CleanSystem implements AutoCloseable {
@@ -44,7 +44,7 @@ final class CleanSystem implements AutoCloseable {
     /** Starts a system. Skips the test if that is not possible on this machine. */
     static CleanSystem start() throws IOException, InterruptedException {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs: root, for a system of its own");
-        for (String tool : List.of("debootstrap", "unshare")) {
+        for (String tool : List.of("debootstrap", "unshare", "ip")) {
             boolean found = Stream.of("/usr/sbin", "/usr/bin", "/sbin", "/bin")
                     .anyMatch(place -> Files.isExecutable(Path.of(place, tool)));
             assumeTrue(found, "needs: " + tool + ", for a clean Debian system");
@@ -69,6 +69,18 @@ final class CleanSystem implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start();
         assertThat(process.waitFor()).as(() -> "see " + log).isZero();
+    }
+
+    /** Returns the path of MinIO inside each system. Skips the test if the program cannot be had. */
+    static String minio() throws IOException, InterruptedException {
+        Path log = PACKAGES.resolve("minio.log");
+        Process process = new ProcessBuilder(
+                        SCRIPT, "minio", PACKAGES.resolve("minio").toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        assumeTrue(process.waitFor() == 0, "needs: minio, or micromamba, which fetches it; see " + log);
+        return "/packages/minio";
     }
 
     /** Returns the path, inside the system, of the only package whose name ends like this. */

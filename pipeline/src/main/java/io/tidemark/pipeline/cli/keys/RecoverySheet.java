@@ -25,7 +25,10 @@ import java.util.regex.Pattern;
 public final class RecoverySheet {
     /** The settings that say where a repository is, and how its store is spoken to. */
     private static final Pattern PLACE = Pattern.compile(
-            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays)");
+            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id)");
+
+    /** The settings that name the credentials for Azure or Google Cloud. No variable can stand in for them. */
+    private static final Pattern CREDENTIALS = Pattern.compile(".*\\.(azure\\.key|azure\\.sas|gcs\\.credentials)");
 
     private RecoverySheet() {}
 
@@ -80,26 +83,20 @@ public final class RecoverySheet {
                 "      root: " + report.root());
     }
 
-    /** The command needs no configuration file. Files of this host, such as credentials, are left out, because they may be lost. */
+    /** The command reads no configuration file, because the new host may have one of another cluster or user. Files of this host, such as credentials, are left out, because they may be lost. */
     private static List<String> restore(
             InitReport report, String repository, RepositoryPlace place, EffectiveConfiguration configuration) {
         List<String> settings = new ArrayList<>(List.of("cluster." + report.cluster() + ".root=" + report.root()));
-        configuration.lines().stream()
-                .filter(line -> !line.origin().equals("default")
-                        && line.key().startsWith("repository." + repository + ".")
-                        && PLACE.matcher(line.key()).matches())
-                .forEach(line -> settings.add(line.key() + "=" + line.value()));
+        settings.addAll(settingsOf(repository, configuration));
         List<String> lines = new ArrayList<>(
                 List.of("To restore on a new host, install Tidemark and PostgreSQL. Then, as PostgreSQL's user:"));
         if (place instanceof RepositoryPlace.Bucket) {
             lines.add("  export AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET");
         }
-        lines.add("  tidemark restore --to /PATH/DATA --start \\");
+        lines.add("  tidemark restore --config /dev/null --to /PATH/DATA --start \\");
         settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
         lines.add("    --set keys.recovery-key=/PATH/recovery.key");
-        if (place instanceof RepositoryPlace.Cloud) {
-            lines.add("Add the settings for the store's credentials, unless the host has an identity.");
-        }
+
         lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
         lines.add("That makes a copy. docs/disaster-recovery.md says how it becomes production again.");
         return lines;
@@ -145,4 +142,20 @@ public final class RecoverySheet {
     }
 
     private record Sheet(@Json.Inline InitReport report, String setting, List<ShownRecipient> recipients) {}
+
+    /** Returns the settings with which another host reaches a repository. */
+    static List<String> settingsOf(String repository, EffectiveConfiguration configuration) {
+        List<String> settings = new ArrayList<>();
+        configuration.lines().stream()
+                .filter(line ->
+                        !line.origin().equals("default") && line.key().startsWith("repository." + repository + "."))
+                .forEach(line -> {
+                    if (PLACE.matcher(line.key()).matches()) {
+                        settings.add(line.key() + "=" + line.value());
+                    } else if (CREDENTIALS.matcher(line.key()).matches()) {
+                        settings.add(line.key() + "=file:/PATH/credentials");
+                    }
+                });
+        return settings;
+    }
 }

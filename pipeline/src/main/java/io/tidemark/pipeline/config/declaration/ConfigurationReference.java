@@ -40,7 +40,7 @@ public final class ConfigurationReference {
 
                 Tidemark reads its settings from `/etc/tidemark/tidemark.yaml`, or from the file that `--config` or `TIDEMARK_CONFIG` names.
                 Each setting can also be given as an environment variable or on the command line. An option on the command line wins over a
-                variable, and a variable wins over the file. The file may be left out altogether.
+                variable, and a variable wins over the file. The file may be left out altogether; `--config /dev/null` reads none.
 
                 The name of a setting decides how its other two forms are written. For example, `cluster.prod.data-directory` is
 

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationReader {
     private static final Path DEFAULT_FILE = Path.of("/etc/tidemark/tidemark.yaml");
+    /** Names no file at all, also on a host that has the default one. */
+    private static final Path NO_FILE = Path.of("/dev/null");
+
     private static final int MOST_BYTES = 1 << 20;
     private static final String PREFIX = "TIDEMARK_";
     /** Environment variables of Tidemark that are not settings. */
@@ -91,6 +94,9 @@ public final class ConfigurationReader {
         String named = named(config, environment);
         try {
             Path file = file(config, environment, workingDirectory);
+            if (file.equals(NO_FILE)) {
+                return new EffectiveConfiguration.Text("", "");
+            }
             OwnFile.of(file).requireTrusted("configuration file");
             if (Files.size(file) > MOST_BYTES) {
                 throw new UsageError("configuration file " + file + " is longer than " + MOST_BYTES + " bytes");

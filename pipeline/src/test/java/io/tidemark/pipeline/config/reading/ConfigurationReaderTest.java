@@ -665,6 +665,19 @@ final class ConfigurationReaderTest {
     }
 
     @Test
+    void devNull_meansNoFile() {
+        assertThat(ConfigurationReader.read(
+                                "/dev/null",
+                                List.of("compression.level=5"),
+                                Map.of("TIDEMARK_CONFIG", "no.yaml"),
+                                directory)
+                        .configuration()
+                        .compression()
+                        .level())
+                .isEqualTo(5);
+    }
+
+    @Test
     void valuesThatMayBeSecrets_areNotInErrors() {
         String secret = "5f0e1d2c3b4a59687786a5b4c3d2e1f05f0e1d2c3b4a59687786a5b4c3d2e1f0";
         String yaml = "keys:\n  provider:\n    box: { file: " + secret + " }\n    kms: { token: " + secret + " }\n";

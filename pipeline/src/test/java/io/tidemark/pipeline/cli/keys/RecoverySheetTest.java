@@ -1,0 +1,33 @@
+package io.tidemark.pipeline.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Map;
+import java.util.List;
+final class RecoverySheetTest {
+    @TempDir
+    Path directory;
+
+    /** A repository in these clouds needs exactly one setting for its credentials. */
+    @Test
+    void restoreCommand_forAzureOrGoogleCloud_saysHowToLogIn() {
+        assertThat(settingsFor(
+                        "azure.account=shop", "azure.container=backups", "azure.key=file:/etc/tidemark/azure.key"))
+                .containsOnly(
+                        "repository.far.azure.account=shop",
+                        "repository.far.azure.container=backups",
+                        "repository.far.azure.key=file:/PATH/credentials");
+        assertThat(settingsFor("gcs.bucket=backups", "gcs.identity=metadata"))
+                .containsOnly("repository.far.gcs.bucket=backups", "repository.far.gcs.identity=metadata");
+    }
+
+    private List<String> settingsFor(String... settings) {
+        List<String> set =
+                Stream.of(settings).map(setting -> "repository.far." + setting).toList();
+        return RecoverySheet.settingsOf("far", ConfigurationReader.read("/dev/null", set, Map.of(), directory));
+    }
+}
