@@ -229,7 +229,7 @@ final class ChartCommandsTest {
         Chart.Ended check =
                 Chart.run(server.command("tidemark", Map.of(), List.of("/opt/tidemark/bin/tidemark", "check")));
         System.out.println(check.out());
-        assertThat(check.out()).contains("prod: ").doesNotContain("FAIL");
+        assertThat(check.out()).containsPattern("prod: (OK|WARN)");
         if (tde != null) {
             assertThat(backup).containsPattern("[1-9][0-9]* relations decrypted");
             assertThat(exec(server, "tidemark", "/opt/tidemark/bin/tidemark", "wal", "convert", "--dry-run"))

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.restore.server;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

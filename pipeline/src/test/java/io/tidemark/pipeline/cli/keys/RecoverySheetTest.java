@@ -1,13 +1,15 @@
 package io.tidemark.pipeline.cli.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 final class RecoverySheetTest {
     @TempDir
     Path directory;
