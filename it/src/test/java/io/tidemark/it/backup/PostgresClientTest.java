@@ -172,7 +172,7 @@ final class PostgresClientTest {
         assertThatThrownBy(() -> connect(socket("weak"), "s3cret", SessionMode.REPLICATION))
                 .isInstanceOfSatisfying(PostgresFailed.class, failure -> {
                     assertThat(failure.sqlState()).contains("42501");
-                    assertThat(failure.hint().orElse("")).contains("alter role");
+                    assertThat(failure.hint().orElse("")).contains("ALTER ROLE");
                 });
     }
 
