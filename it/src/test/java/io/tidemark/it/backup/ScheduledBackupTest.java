@@ -131,9 +131,13 @@ final class ScheduledBackupTest {
     }
 
     private JsonObject schedule() {
-        JsonObject status = JsonParser.parseString(
-                        cluster.run("daemon", "status", "--json").output())
-                .getAsJsonObject();
+        Programs.Outcome asked = cluster.product().run("daemon", "status", "--json");
+        // The question may reach a daemon that is just ending.
+        if (asked.errors().contains("does not answer")) {
+            return null;
+        }
+        assertThat(asked.exit()).as(asked.said()).isZero();
+        JsonObject status = JsonParser.parseString(asked.output()).getAsJsonObject();
         if (!status.get("running").getAsBoolean()) {
             return null;
         }

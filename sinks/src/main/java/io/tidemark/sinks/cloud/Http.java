@@ -105,8 +105,7 @@ public final class Http {
                 cancelled.set(true);
                 running.cancel(true);
                 // If the head has arrived, it is too late to cancel the request, and nobody will get the answer. Only a
-                // subscriber of its body can
-                // close the connection.
+                // subscriber of its body can close the connection.
                 var ignored = running.thenAccept(response -> JdkFlowAdapter.flowPublisherToFlux(response.body())
                         .onErrorComplete()
                         .subscribe()

@@ -68,7 +68,7 @@ final class PlanNotes {
         if (!SmallConfiguration.of(request, survey, kept).isEmpty()) {
             notes.add(
                     "the backup has no postgresql.conf, because the origin keeps it outside of its data directory: the copy gets a"
-                            + " small one, which sets nothing, and a pg_hba.conf for connections from this host");
+                            + " small one with default settings, and a pg_hba.conf for connections from this host");
         }
         notes.addAll(aboutTarget(request, draft));
         notes.addAll(aboutAction(request));
