@@ -221,6 +221,11 @@ public sealed interface CatalogName {
         public ObjectName objectName() {
             return ObjectName.of(system + "/tde/" + node + "/" + capture);
         }
+
+        /** Returns the name of this capture's internal keys. That object need not exist. */
+        public CaptureKeys keys() {
+            return new CaptureKeys(system, node, capture);
+        }
     }
 
     /** The internal keys of a capture, not wrapped by a principal key. */
@@ -233,6 +238,11 @@ public sealed interface CatalogName {
         @Override
         public ObjectName objectName() {
             return ObjectName.of(system + "/tde-keys/" + node + "/" + capture);
+        }
+
+        /** Returns the name of the capture that these keys belong to. */
+        public Capture files() {
+            return new Capture(system, node, capture);
         }
     }
 

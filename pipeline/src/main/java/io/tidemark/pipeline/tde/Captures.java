@@ -141,10 +141,9 @@ public final class Captures {
     public Mono<Void> put(
             Destination into, CaptureName name, TdeFiles files, Scope scope, @Nullable OpenedFiles opened) {
         TdeFiles kept = files.within(scope);
-        Mono<Void> keys = opened == null || !hasKeysToKeep(opened)
-                ? Mono.empty()
-                : putKeys(into, new CatalogName.CaptureKeys(system, node, name), opened.keys());
         CatalogName.Capture capture = new CatalogName.Capture(system, node, name);
+        InternalKeys internal = keysToKeep(opened);
+        Mono<Void> keys = internal == null ? Mono.empty() : putKeys(into, capture.keys(), internal);
         // Store the keys first, so that a reader who finds the capture also finds them.
         return Mono.<Void>fromRunnable(() -> requireReadable("pg_tde's files", archiveBytes(kept)))
                 .then(keys)
@@ -162,8 +161,9 @@ public final class Captures {
                                 compress)));
     }
 
-    private static boolean hasKeysToKeep(OpenedFiles opened) {
-        return opened.closed().isEmpty() || !isNothing(opened.keys());
+    /** Returns null if the capture gets no second object. */
+    private static @Nullable InternalKeys keysToKeep(@Nullable OpenedFiles opened) {
+        return opened == null || !opened.closed().isEmpty() && isNothing(opened.keys()) ? null : opened.keys();
     }
 
     private static boolean isNothing(InternalKeys keys) {
@@ -298,7 +298,7 @@ public final class Captures {
             }
         }
         Facts facts = common.with("complete", new JsonPrimitive(scope == Scope.FULL))
-                .with(KEYS_KEPT, new JsonPrimitive(opened != null && hasKeysToKeep(opened)))
+                .with(KEYS_KEPT, new JsonPrimitive(keysToKeep(opened) != null))
                 .with("principal", principal)
                 .with("internal", fingerprints);
         if (fingerprints.size() < MOST_FINGERPRINTS) {

@@ -209,9 +209,7 @@ final class ArchivedWal {
 
     /** Returns the segments that were archived with a capture. It reads the facts of every segment, so it is only for damaged captures. */
     List<LogSpan> usersOf(CatalogName capture) {
-        CatalogName files = capture instanceof CatalogName.CaptureKeys keys
-                ? new CatalogName.Capture(system, keys.node(), keys.capture())
-                : capture;
+        CatalogName files = capture instanceof CatalogName.CaptureKeys keys ? keys.files() : capture;
         StoredSegments stored = new StoredSegments(objects, system);
         SegmentRuns users = new SegmentRuns();
         awaitEach(

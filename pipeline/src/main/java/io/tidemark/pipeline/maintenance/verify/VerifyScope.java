@@ -154,11 +154,7 @@ final class VerifyScope implements AutoCloseable {
     }
 
     private boolean isOfBackup(CatalogName capture) {
-        return needs.captures()
-                .contains(
-                        capture instanceof CatalogName.CaptureKeys keys
-                                ? new CatalogName.Capture(keys.system(), keys.node(), keys.capture())
-                                : capture);
+        return needs.captures().contains(capture instanceof CatalogName.CaptureKeys keys ? keys.files() : capture);
     }
 
     private Unit small(CatalogName object, long bytes, UnaryOperator<Damage> completing) {
@@ -197,7 +193,7 @@ final class VerifyScope implements AutoCloseable {
         if (!(stored instanceof CatalogName.Capture capture)) {
             return Optional.empty();
         }
-        CatalogName keys = new CatalogName.CaptureKeys(capture.system(), capture.node(), capture.capture());
+        CatalogName keys = capture.keys();
         return storedCaptures.containsKey(keys)
                 ? Optional.empty()
                 : awaitOptional(new CaptureReader(objects, capture.system())
