@@ -41,7 +41,7 @@ final class ShortOutputTest {
 
     @Test
     void ordinaryRestore_printsWhatTheManualShows() throws IOException {
-        String said = restore().said();
+        String said = restored();
 
         assertThat(said.lines()).hasSizeLessThanOrEqualTo(12);
         // The recorded backup is of a stopped directory and has no commit after it, which the manual's example has.
@@ -57,7 +57,7 @@ final class ShortOutputTest {
 
     @Test
     void verbose_addsTheSettingsAndTheNotesOfEveryCopy() {
-        assertThat(restore("--verbose").said())
+        assertThat(restored("--verbose"))
                 .contains("archive_mode = 'off'", "archiving is off in the copy", "ALTER SYSTEM RESET");
     }
 
@@ -120,8 +120,7 @@ final class ShortOutputTest {
                 .isNotEqualTo(error)
                 .isEqualTo(WrappedLines.of(error));
         assertThat(cluster.must("info", "--json").said()).hasLineCount(1);
-        assertThat(restore("--json").said().lines())
-                .anyMatch(line -> line.contains("{\"directory\":") && line.endsWith("}"));
+        assertThat(restored("--json").lines()).anyMatch(line -> line.contains("{\"directory\":") && line.endsWith("}"));
     }
 
     private List<String> require(String name, String page, Ended ended) throws IOException {
@@ -133,6 +132,13 @@ final class ShortOutputTest {
                         .replace(directory + "/run", "/run/postgresql")
                         .replace(directory.toString(), "/srv")
                         .replaceAll("/[\\w./-]+/pg_ctl", "pg_ctl"));
+    }
+
+    /** Returns the output of a restore that must succeed. */
+    private String restored(String... more) {
+        Ended ended = restore(more);
+        assertThat(ended.code()).as(ended.said()).isZero();
+        return ended.said();
     }
 
     private Ended restore(String... more) {

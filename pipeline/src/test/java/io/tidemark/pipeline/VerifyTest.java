@@ -409,6 +409,9 @@ final class VerifyTest {
         assertThat(ended.code()).as(ended.said()).isEqualTo(5);
         assertThat(texts(system(ended), "notChecked")).hasSize(1);
         assertThat(texts(system(ended), "damage")).isEmpty();
+        try (Stream<Path> all = Files.walk(scratch.resolve("repository"))) {
+            assertThat(all).noneMatch(file -> file.toString().contains("/damage/"));
+        }
     }
 
     @Test

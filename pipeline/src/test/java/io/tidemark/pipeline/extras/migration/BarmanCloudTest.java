@@ -58,7 +58,7 @@ final class BarmanCloudTest {
                 .toList();
     }
 
-    /** Runs the command that copies a secret, and returns what it has written. */
+    /** Runs the command that copies a secret, and returns the content of the new file. */
     private String copied(MigrationResult migrated, String name) throws IOException, InterruptedException {
         String command = migrated.commands().stream()
                 .filter(one -> one.contains(name))
