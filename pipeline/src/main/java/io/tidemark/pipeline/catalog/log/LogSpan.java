@@ -58,6 +58,11 @@ public record LogSpan(WalSegmentName first, WalSegmentName last) {
                 .mapToObj(i -> WalSegmentName.of(timeline(), first.start(size).plus(i * size.bytes()), size));
     }
 
+    /** Returns the names in these spans, one span after the other, the oldest of each first. */
+    public static Stream<WalSegmentName> names(List<LogSpan> spans, WalSegmentSize size) {
+        return spans.stream().flatMap(span -> span.names(size, Order.OLDEST_FIRST));
+    }
+
     /** Splits the span at the borders of the repository's directories, each of which holds 4 GiB of WAL. */
     Stream<LogSpan> runs(WalSegmentSize size, Order order) {
         int lastSegment = size.segmentsPerLogId() - 1;

@@ -63,8 +63,7 @@ final class DatabaseDrop {
      */
     Lsn begin(List<LogSpan> way) {
         WalSegmentSize size = log.segmentSize();
-        List<WalSegmentName> before = way.stream()
-                .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST))
+        List<WalSegmentName> before = LogSpan.names(way, size)
                 .takeWhile(one -> !segment.start(size).isBefore(one.start(size)))
                 .toList();
         for (int i = before.size() - 1; i >= 0; i--) {

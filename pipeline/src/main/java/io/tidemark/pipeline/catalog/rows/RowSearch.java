@@ -153,8 +153,7 @@ public final class RowSearch {
     private Optional<String> missing(Lsn from, Lsn to) {
         return !from.isBefore(to)
                 ? Optional.empty()
-                : LogSpan.between(way, from, to, size).stream()
-                        .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST))
+                : LogSpan.names(LogSpan.between(way, from, to, size), size)
                         .filter(segment -> !inventory.expiredWal().isRemoved(segment))
                         .findFirst()
                         .map(segment -> "segment " + segment + " is missing or cannot be read");

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A set of WAL segments of any timelines, kept as runs without a gap. The segment size is not known while names are listed, so a run ends at the
@@ -49,6 +50,13 @@ public final class SegmentRuns {
 
     private static WalSegmentName step(WalSegmentName segment, int by) {
         return new WalSegmentName(segment.timeline(), segment.log(), segment.segment() + by);
+    }
+
+    /** Returns the set of these segments, which may come in any order and more than once. */
+    public static SegmentRuns of(Stream<WalSegmentName> segments) {
+        SegmentRuns runs = new SegmentRuns();
+        segments.forEach(segment -> runs.add(segment, 0));
+        return runs;
     }
 
     public SegmentRuns copy() {
@@ -107,6 +115,11 @@ public final class SegmentRuns {
         return timelines().stream()
                 .flatMap(timeline -> spans(timeline, size).stream())
                 .toList();
+    }
+
+    /** Returns the segments of all timelines, ascending. */
+    public Stream<WalSegmentName> names(WalSegmentSize size) {
+        return LogSpan.names(spans(size), size);
     }
 
     public void remove(WalSegmentName segment) {

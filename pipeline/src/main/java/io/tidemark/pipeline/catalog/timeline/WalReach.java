@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.timeline;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import java.util.ArrayList;
@@ -117,8 +118,37 @@ public record WalReach(
         return unbroken(path, path.segmentAt(backup.redo(), size), size, wal).end(size);
     }
 
+    /**
+     * Returns the missing segments on a path: those that are lost, those that have expired between stored ones, and those at the switches.
+     *
+     * @param stored the first and the last stored segment of each timeline on the path, the oldest first
+     * @param searched the parts of {@code stored} that are searched; all switches are searched in any case
+     * @param lost the gaps within all timelines that no expiry has made
+     */
+    public static List<LogSpan> missing(
+            TimelinePath path,
+            List<LogSpan> stored,
+            List<LogSpan> searched,
+            List<LogSpan> lost,
+            ExpiredWal expired,
+            WalSegmentSize size) {
+        List<LogSpan> gaps = new ArrayList<>();
+        for (LogSpan span : searched) {
+            lost.stream().filter(gap -> span.contains(gap.first())).forEach(gaps::add);
+            expired.ranges().stream()
+                    .filter(range -> range.isRemoved()
+                            && span.first().compareTo(range.first()) < 0
+                            && range.last().compareTo(span.last()) < 0)
+                    .forEach(range -> gaps.add(new LogSpan(range.first(), range.last())));
+        }
+        for (int i = 1; i < stored.size(); i++) {
+            gaps.addAll(between(path, stored.get(i - 1).last(), stored.get(i).first(), size));
+        }
+        return gaps;
+    }
+
     /** Returns the segments that recovery needs between two stored ones on a path, with one span for each timeline. */
-    public static List<LogSpan> between(
+    private static List<LogSpan> between(
             TimelinePath path, WalSegmentName before, WalSegmentName after, WalSegmentSize size) {
         // An old timeline's file for the segment of a switch does not replace that of the new timeline.
         Lsn from = path.segmentAt(before.start(size), size).equals(before) ? before.end(size) : before.start(size);

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;
-import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.json.Json;
 import java.io.PrintStream;
 import java.time.ZoneId;
@@ -59,7 +59,7 @@ final class WalGapsCommand implements Verb {
     private record Failed(String repository, String error, int exitCode) {}
 
     /** @param ifBlocked the exit code if no restore can reach the newest moment */
-    private ExitCode shown(CommandContext context, Answer<GapSearch.Report> answer, ExitCode ifBlocked) {
+    private ExitCode shown(CommandContext context, Answer<GapReport> answer, ExitCode ifBlocked) {
         RepositorySettings repository = answer.repository();
         RuntimeException failure = answer.failure();
         if (failure != null) {
@@ -74,7 +74,7 @@ final class WalGapsCommand implements Verb {
             }
             return code;
         }
-        GapSearch.Report report = answer.result();
+        GapReport report = answer.result();
         boolean isBlocked = report != null && report.blocking() != null;
         WalGapsText text = new WalGapsText(repository.name(), report, ZoneId.systemDefault());
         if (json) {

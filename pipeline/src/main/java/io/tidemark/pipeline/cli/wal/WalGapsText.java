@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli.wal;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.time.TargetTime;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** The text of {@code wal gaps} for one repository. */
 final class WalGapsText {
     private final String repository;
-    private final GapSearch.@Nullable Report report;
+    private final @Nullable GapReport report;
     private final ZoneId here;
 
     /** @param report null if the repository has no WAL */
-    WalGapsText(String repository, GapSearch.@Nullable Report report, ZoneId here) {
+    WalGapsText(String repository, @Nullable GapReport report, ZoneId here) {
         this.repository = repository;
         this.report = report;
         this.here = here;

@@ -75,6 +75,16 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
         return paths;
     }
 
+    /** Does the same for the segments that the inventory has listed. */
+    public static List<ArchivedPath> all(ArchivedLog log, Inventory inventory) {
+        return all(
+                log,
+                inventory,
+                inventory.timelines().stream()
+                        .flatMap(timeline -> inventory.segments().extent(timeline.timeline()).stream())
+                        .toList());
+    }
+
     /**
      * Returns the spans on one path. The first segment of a timeline repeats what its parent wrote into the same segment, so
      * the parent's copy is not needed.

@@ -36,10 +36,10 @@ public record LostPeriod(
         if (damage.isEmpty() || size == null) {
             return List.of();
         }
-        GapSearch search = new GapSearch(new ArchivedLog(repository.objects(), system.system(), size), system, damage);
+        ArchivedLog log = new ArchivedLog(repository.objects(), system.system(), size);
         SegmentRuns replayable = damage.replayable(system.segments(), size);
         List<LostPeriod> all = new ArrayList<>();
-        for (ArchivedPath path : search.paths()) {
+        for (ArchivedPath path : ArchivedPath.all(log, system)) {
             List<LostPeriod> lost = new ArrayList<>();
             List<Header> backups = system.keptBackups().stream()
                     .filter(path::contains)
@@ -49,7 +49,7 @@ public record LostPeriod(
                 WalGap.Lost gap = TimelinePath.of(path.history())
                                 .segmentAt(span.first().start(size), size)
                                 .equals(span.first())
-                        ? search.judged(path, span, WalGap.Why.LOST).lost()
+                        ? WalGap.of(span, path, log, system, damage).lost()
                         : null;
                 if (gap != null) {
                     lost.add(new LostPeriod(path.timeline(), gap.from(), gap.to()));

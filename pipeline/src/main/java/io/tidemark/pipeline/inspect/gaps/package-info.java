@@ -1,6 +1,6 @@
 /**
  * Reports which archived WAL is missing, and which moments cannot be restored because of it.
- * Start with {@link io.tidemark.pipeline.inspect.gaps.GapSearch}. Each {@link io.tidemark.pipeline.inspect.gaps.WalGap} is one gap.
+ * Start with {@link io.tidemark.pipeline.inspect.gaps.GapReport}. Each {@link io.tidemark.pipeline.inspect.gaps.WalGap} is one gap.
  * Flow: what the repository holds, and what was deleted on purpose -> each path through the timelines -> gaps -> the backups around each
  * gap. Only reads. docs/wal.md describes the command.
  */

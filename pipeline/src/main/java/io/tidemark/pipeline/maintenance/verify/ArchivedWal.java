@@ -37,7 +37,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 
 /** The WAL of one system as {@code verify} sees it. It reads the inventory when it is made; afterwards any thread may use it. */
@@ -50,7 +49,7 @@ final class ArchivedWal {
     private final WalSegmentSize size;
     private final Clock clock;
     private final SegmentRuns normal;
-    private final SegmentRuns needed = new SegmentRuns();
+    private final SegmentRuns needed;
     private final StreamedWal streamed;
     private final Map<TimelineId, StoredHistory> histories;
     private final Map<TimelineId, Long> averageBytes = new HashMap<>();
@@ -76,12 +75,8 @@ final class ArchivedWal {
                 .forEach(one -> averageBytes.put(one.timeline(), one.storedBytes() / Math.max(1, one.segments())));
         SegmentRuns stored = inventory.segments().copy();
         stored.leaveOut(size);
-        segments(stored).filter(isNeeded).forEach(segment -> needed.add(segment, 0));
+        this.needed = SegmentRuns.of(stored.names(size).filter(isNeeded));
         this.streamed = inventory.streamed();
-    }
-
-    private Stream<WalSegmentName> segments(SegmentRuns runs) {
-        return runs.spans(size).stream().flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST));
     }
 
     /** Returns the name that decides which shard takes an object. All segments of a stretch have the same. */
@@ -97,25 +92,22 @@ final class ArchivedWal {
     }
 
     List<Unit> units() {
-        Map<WalSegmentName, LogSpan> stretches = new TreeMap<>();
         List<Unit> units = new ArrayList<>();
-        for (TimelineId timeline : needed.timelines()) {
-            for (LogSpan span : needed.spans(timeline, size)) {
-                stretches.clear();
-                span.names(size, LogSpan.Order.OLDEST_FIRST)
-                        .forEach(segment -> stretches.merge(
-                                aligned(segment),
-                                new LogSpan(segment, segment),
-                                (so, next) -> new LogSpan(so.first(), segment)));
-                stretches
-                        .values()
-                        .forEach(stretch -> units.add(new Unit(
-                                ObjectNames.segment(system, stretch.last()),
-                                sharedAs(name(stretch.first())),
-                                stretch.count(size),
-                                stretch.count(size) * averageBytes.getOrDefault(timeline, 0L),
-                                () -> new WalVerification(this, stretch).run())));
-            }
+        for (LogSpan span : needed.spans(size)) {
+            Map<WalSegmentName, LogSpan> stretches = new TreeMap<>();
+            span.names(size, LogSpan.Order.OLDEST_FIRST)
+                    .forEach(segment -> stretches.merge(
+                            aligned(segment),
+                            new LogSpan(segment, segment),
+                            (so, next) -> new LogSpan(so.first(), segment)));
+            stretches
+                    .values()
+                    .forEach(stretch -> units.add(new Unit(
+                            ObjectNames.segment(system, stretch.last()),
+                            sharedAs(name(stretch.first())),
+                            stretch.count(size),
+                            stretch.count(size) * averageBytes.getOrDefault(span.timeline(), 0L),
+                            () -> new WalVerification(this, stretch).run())));
         }
         return units;
     }
@@ -213,7 +205,7 @@ final class ArchivedWal {
         StoredSegments stored = new StoredSegments(objects, system);
         SegmentRuns users = new SegmentRuns();
         awaitEach(
-                Flux.fromStream(() -> segments(needed))
+                Flux.fromStream(() -> needed.names(size))
                         .flatMapSequential(
                                 segment -> stored.find(segment)
                                         .filter(form -> captureOf(form.facts())

@@ -18,7 +18,7 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
-import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
@@ -72,7 +72,7 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
      */
     List<Damage> wal(NeededWal needed, WalSegmentSize size, Set<String> verified) {
         List<LogSpan> expected = new ArrayList<>();
-        GapSearch.of(repository, system.system())
+        GapReport.of(repository, system.system())
                 .ifPresent(report -> report.gaps().stream()
                         .filter(gap -> gap.why() == WalGap.Why.LOST && gap.before() != null)
                         .forEach(gap -> expected.add(new LogSpan(gap.first(), gap.last()))));
@@ -92,11 +92,8 @@ record MissingObjects(Repository repository, Inventory system, Instant now) {
                         expected.add(new LogSpan(stored == null ? last : stored.next(size), last));
                     });
         }
-        SegmentRuns missing = new SegmentRuns();
-        expected.stream()
-                .flatMap(span -> span.names(size, LogSpan.Order.OLDEST_FIRST))
-                .filter(segment -> needed.has(segment) && !system.segments().contains(segment))
-                .forEach(segment -> missing.add(segment, 0));
+        SegmentRuns missing = SegmentRuns.of(LogSpan.names(expected, size)
+                .filter(segment -> needed.has(segment) && !system.segments().contains(segment)));
         return missing.spans(size).stream()
                 .map(this::gap)
                 .filter(gap -> !hasSegment(gap))

@@ -6,7 +6,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -25,13 +25,13 @@ final class WalGapsTextTest {
             null,
             new WalGap.Lost(NOON, null));
 
-    private static WalGapsText text(GapSearch.Report report) {
+    private static WalGapsText text(GapReport report) {
         return new WalGapsText("paris", report, ZoneOffset.UTC);
     }
 
     @Test
     void blockingGap_saysSinceWhen_andWhatToDo() {
-        GapSearch.Report report = new GapSearch.Report(new SystemIdentifier(7), List.of(LOST), 0, 1, LOST);
+        GapReport report = new GapReport(new SystemIdentifier(7), List.of(LOST), 0, 1, LOST);
 
         assertThat(text(report).lines())
                 .containsExactly(
@@ -53,7 +53,7 @@ final class WalGapsTextTest {
 
     @Test
     void completeWal_andNoWal_areOneLineEach() {
-        assertThat(text(new GapSearch.Report(new SystemIdentifier(7), List.of(), 0, 0, null))
+        assertThat(text(new GapReport(new SystemIdentifier(7), List.of(), 0, 0, null))
                         .lines())
                 .containsExactly("repository \"paris\": no WAL is missing");
         assertThat(new WalGapsText("paris", null, ZoneOffset.UTC).lines())

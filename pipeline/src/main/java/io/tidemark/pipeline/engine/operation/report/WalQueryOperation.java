@@ -8,7 +8,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.LogSearch;
-import io.tidemark.pipeline.inspect.gaps.GapSearch;
+import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.wal.LogSegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,9 +69,9 @@ public record WalQueryOperation(
     }
 
     /** Returns the missing WAL of each repository. A repository is asked when the stream comes to it. */
-    public Stream<Answer<GapSearch.Report>> gaps() {
+    public Stream<Answer<GapReport>> gaps() {
         return repositories.stream()
-                .map(settings -> Answer.of(context, cluster, settings, opened -> GapSearch.of(opened, system)));
+                .map(settings -> Answer.of(context, cluster, settings, opened -> GapReport.of(opened, system)));
     }
 
     /** Reads a segment from the first repository that has it. Fails if none has. */

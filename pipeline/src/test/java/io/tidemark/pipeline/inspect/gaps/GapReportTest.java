@@ -22,18 +22,18 @@ import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Schedulers;
 
 /** The fixture's backup ends in segment 3 at 2 o'clock on 27 November, and the later backup in segment 7 one day later. */
-final class GapSearchTest {
+final class GapReportTest {
     private static final Instant FIRST = Instant.parse("2026-11-27T02:00:00Z");
     private static final Instant LATER = Instant.parse("2026-11-28T02:00:00Z");
 
     private final Fixture fixture = new Fixture();
 
-    private GapSearch.Report report() {
+    private GapReport report() {
         try (Repository repository = new RepositoryAccess(fixture.access(), Schedulers.immediate())
                 .open("a", Requirement.REQUIRED, fixture.store)
                 .blockOptional()
                 .orElseThrow()) {
-            return GapSearch.of(repository, null).orElseThrow();
+            return GapReport.of(repository, null).orElseThrow();
         }
     }
 
@@ -48,7 +48,7 @@ final class GapSearchTest {
         fixture.backup();
         fixture.laterBackup();
 
-        GapSearch.Report report = report();
+        GapReport report = report();
 
         assertThat(report.blocking()).isNull();
         assertThat(report.gaps()).singleElement().satisfies(gap -> {
@@ -77,7 +77,7 @@ final class GapSearchTest {
         fixture.segments(6, 7);
         fixture.backup();
 
-        GapSearch.Report report = report();
+        GapReport report = report();
 
         assertThat(report.gaps()).singleElement().isEqualTo(report.blocking());
         assertThat(report.gaps().get(0))
@@ -134,7 +134,7 @@ final class GapSearchTest {
                 "1\t0/5000100\tno recovery target specified\n".getBytes(StandardCharsets.UTF_8));
         fixture.put(ObjectNames.segment(Fixture.SYSTEM, second(6)), Facts.WAL, new byte[] {6});
 
-        GapSearch.Report report = report();
+        GapReport report = report();
 
         assertThat(report.gaps()).extracting(WalGap::first).containsExactly(Fixture.segment(4), second(5));
         assertThat(report.blocking()).isEqualTo(report.gaps().get(0));
