@@ -1,11 +1,8 @@
 package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -14,20 +11,17 @@ import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Warns if a standby was promoted without commits that the archive has. That is the price of {@code archive-get --standby}, and it also
@@ -70,7 +64,7 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
                     LogSpan.between(spans(log, system, parent.timeline()), parent.end(), LogSpan.END, size);
             long commits = after.isEmpty() || !isWithoutTarget(repository, system, timeline)
                     ? 0
-                    : commits(log, after, parent.end());
+                    : Commits.count(log, after, parent.end());
             if (commits > 0) {
                 report.warn(
                         checked + ": timeline " + timeline.number() + " left timeline "
@@ -103,31 +97,5 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
                         .strip()
                         .endsWith(WITHOUT_TARGET))
                 .onErrorReturn(Unreadable::isAboutOneObject, false));
-    }
-
-    /** Only the segment in which the timeline was left has commits on both sides. */
-    private static long commits(ArchivedLog log, List<LogSpan> spans, Lsn from) {
-        AtomicLong commits = new AtomicLong();
-        awaitEach(
-                log.forwards(
-                        spans,
-                        facts -> facts.ends() != null && !facts.ends().last().isBefore(from)),
-                found -> {
-                    if (!found.segment().start(log.segmentSize()).isBefore(from)) {
-                        commits.addAndGet(
-                                Objects.requireNonNull(found.facts().ends()).commits());
-                        return;
-                    }
-                    awaitDone(log.recordsIfReadable(
-                            found.segment(),
-                            record -> {
-                                if (!record.start().lsn().isBefore(from)
-                                        && MainData.of(record) instanceof XactData.Commit) {
-                                    commits.incrementAndGet();
-                                }
-                            },
-                            file -> false));
-                });
-        return commits.get();
     }
 }

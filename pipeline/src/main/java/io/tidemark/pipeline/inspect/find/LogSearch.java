@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
@@ -130,7 +131,7 @@ public final class LogSearch {
     /** Returns when the last transaction on the newest timeline was committed; empty if there is none. */
     Optional<Instant> lastCommit() {
         return awaitOptional(log.backwards(newest(), facts -> hasCommit(facts, Instant.MAX))
-                .transform(inTurn(found -> found.lastCommit(log), 1))
+                .transform(inTurn(found -> Commits.latest(log, found), 1))
                 .next());
     }
 

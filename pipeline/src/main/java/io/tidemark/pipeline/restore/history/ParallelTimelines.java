@@ -1,25 +1,22 @@
 package io.tidemark.pipeline.restore.history;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
-import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.time.TargetTime;
-import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Mono;
 
 /**
  * Finds timelines that stayed in use after a newer one had begun. After a failover or a point-in-time recovery, all commits of the
@@ -147,14 +143,7 @@ public final class ParallelTimelines {
 
     private Optional<String> commitAfter(LogSpan span, Instant time) {
         ArchivedLog log = new ArchivedLog(source.objects(), system.system(), timelines.size());
-        Map.Entry<WalSegmentName, Instant> last = await(log.search(
-                        List.of(span),
-                        LogSpan.Order.NEWEST_FIRST,
-                        facts -> facts.isCut(LogFacts.Part.ENDS)
-                                || facts.ends() != null && facts.ends().commits() > 0)
-                .transform(inTurn(found -> lastCommit(log, found).map(at -> Map.entry(found.segment(), at)), 1))
-                .next()
-                .defaultIfEmpty(Map.entry(span.first(), Instant.MIN)));
+        Map.Entry<WalSegmentName, Instant> last = Commits.last(log, span).orElse(Map.entry(span.first(), Instant.MIN));
         if (last.getValue().isAfter(time)) {
             return Optional.of("its last commit is from " + TargetTime.setting(last.getValue()));
         }
@@ -164,13 +153,5 @@ public final class ParallelTimelines {
                 .filter(segment -> isArchivedAfter(segment, time))
                 .findFirst()
                 .map(segment -> "WAL " + segment + " may hold later commits, and cannot be read");
-    }
-
-    /** If the records cannot be read, the last end of a transaction counts as a commit. */
-    private static Mono<Instant> lastCommit(ArchivedLog log, SegmentLog found) {
-        return found.lastCommit(log)
-                .onErrorResume(
-                        why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
-                        why -> Mono.justOrEmpty(found.facts().ends()).map(LogFacts.Ends::to));
     }
 }

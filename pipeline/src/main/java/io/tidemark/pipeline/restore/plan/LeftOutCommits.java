@@ -11,6 +11,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -20,16 +21,10 @@ import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.time.TargetTime;
-import io.tidemark.pipeline.stage.SegmentRecords;
-import io.tidemark.pipeline.wal.TimelineHistory;
-import io.tidemark.pipeline.wal.WalReader;
-import io.tidemark.pipeline.wal.rmgr.MainData;
-import io.tidemark.pipeline.wal.rmgr.XactData;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -78,7 +73,7 @@ final class LeftOutCommits {
         List<Flux<ByteBuf>> contents = new ArrayList<>(awaitList(segments.partials(last, timelines.size())));
         system.unarchived().partial(last).ifPresent(contents::add);
         for (Flux<ByteBuf> content : contents) {
-            Optional<String> sign = awaitOptional(firstCommit(last, content, branch)
+            Optional<String> sign = awaitOptional(Commits.first(last, timelines.size(), content, branch)
                     .filter(time -> request.inclusion() == RestoreRequest.Inclusion.EXCLUSIVE
                             ? time.isBefore(target)
                             : !time.isAfter(target))
@@ -91,22 +86,6 @@ final class LeftOutCommits {
             }
         }
         return Optional.empty();
-    }
-
-    /** Emits the time of the first commit from a position on. */
-    private Mono<Instant> firstCommit(WalSegmentName segment, Flux<ByteBuf> content, Lsn from) {
-        AtomicReference<Instant> first = new AtomicReference<>(Instant.MAX);
-        return new SegmentRecords(
-                        segment,
-                        timelines.size(),
-                        TimelineHistory.assumed(segment.timeline()),
-                        WalReader.MAIN_DATA_BYTES)
-                .read(content, record -> {
-                    if (!record.start().lsn().isBefore(from) && MainData.of(record) instanceof XactData.Commit commit) {
-                        first.compareAndSet(Instant.MAX, commit.completion().time());
-                    }
-                })
-                .then(Mono.fromSupplier(first::get));
     }
 
     private static BranchUndecided refusal(WalSegmentName last, TimelineId next, TimelinePath path, String sign) {

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.log;
+package io.tidemark.pipeline.wal.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.wal.RmgrId;
