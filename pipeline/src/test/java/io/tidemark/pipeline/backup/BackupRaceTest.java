@@ -13,7 +13,7 @@ import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.expiry.Intent;
-import io.tidemark.pipeline.catalog.expiry.RunningBackups;
+import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventLog;
@@ -194,11 +194,11 @@ final class BackupRaceTest {
         assertThatCode(() -> keep(backup(2, "db2", Duration.ofMinutes(1)))).doesNotThrowAnyException();
     }
 
+    /** Counts the backups whose packs an expiry would keep just after this time. */
     private int running(Duration later) {
-        return RunningBackups.of(shelf.objects(), Shelf.SYSTEM, NIGHT.plus(later))
-                .collectList()
-                .blockOptional()
-                .orElseThrow()
+        return UnfinishedBackups.of(
+                        shelf.objects(), Shelf.SYSTEM, NIGHT.plus(later).plusNanos(1))
+                .labels()
                 .size();
     }
 }

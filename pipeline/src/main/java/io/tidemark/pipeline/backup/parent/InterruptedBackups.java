@@ -106,7 +106,6 @@ final class InterruptedBackups {
     private Mono<List<Pack>> packs(TreeMap<BackupLabel, Left> labels, BackupLabel label, @Nullable BackupLabel parent) {
         Left left = Objects.requireNonNull(labels.get(label));
         return UnfinishedBackups.lastIntent(first, system, label)
-                .flatMap(Mono::justOrEmpty)
                 .filter(intent -> Objects.equals(intent.parent(), parent))
                 .map(intent -> Stream.concat(
                                 intent.uses().stream().map(labels::get).filter(Objects::nonNull), Stream.of(left))

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.catalog.expiry;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.HoldChange;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
@@ -12,9 +14,8 @@ import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.sinks.StoredObject;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import reactor.core.publisher.Mono;
 
 /**
  * Whether one repository holds a backup, and when a person last decided that.
@@ -24,42 +25,40 @@ import reactor.core.publisher.Mono;
  */
 public record HoldState(boolean held, long decided, List<StoredObject> objects) {
 
-    private static final HoldState NONE = new HoldState(/* held= */ false, 0, List.of());
-
     public HoldState {
         objects = List.copyOf(objects);
     }
 
     /** Reads the state. A hold that does not open still holds the backup, but it tells no time. */
-    public static Mono<HoldState> of(Repository repository, SystemIdentifier system, BackupLabel label) {
-        return repository
-                .store()
-                .list(ObjectNames.hold(system, label).value())
-                .transform(inTurn(object -> Mono.justOrEmpty(ObjectNames.parse(object.name()))
-                        .flatMap(name -> of(repository, object, name))))
-                .reduce(NONE, HoldState::and);
-    }
-
-    private static Mono<HoldState> of(Repository repository, StoredObject object, CatalogName name) {
-        boolean isHold = name instanceof CatalogName.Hold;
-        return repository
-                .objects()
-                .verified(object.name())
-                .map(facts -> name instanceof HoldChange change
-                        ? change.microseconds()
-                        : facts.text("written")
-                                .map(UtcTime::parse)
-                                .map(HoldState::microseconds)
-                                .orElse(0L))
-                .map(decided -> new HoldState(isHold, decided, List.of(object)))
-                .onErrorReturn(Unreadable::isAboutOneObject, new HoldState(isHold, 0, List.of()));
-    }
-
-    private HoldState and(HoldState other) {
-        return new HoldState(
-                held || other.held,
-                Math.max(decided, other.decided),
-                Stream.concat(objects.stream(), other.objects.stream()).toList());
+    public static HoldState of(Repository repository, SystemIdentifier system, BackupLabel label) {
+        boolean held = false;
+        long decided = 0;
+        List<StoredObject> readable = new ArrayList<>();
+        for (StoredObject object : awaitList(
+                repository.store().list(ObjectNames.hold(system, label).value()))) {
+            CatalogName name = ObjectNames.parse(object.name()).orElse(null);
+            if (name == null) {
+                continue;
+            }
+            held |= name instanceof CatalogName.Hold;
+            try {
+                Facts facts = await(repository.objects().verified(object.name()));
+                decided = Math.max(
+                        decided,
+                        name instanceof HoldChange change
+                                ? change.microseconds()
+                                : facts.text("written")
+                                        .map(UtcTime::parse)
+                                        .map(HoldState::microseconds)
+                                        .orElse(0L));
+                readable.add(object);
+            } catch (RuntimeException failure) {
+                if (!Unreadable.isAboutOneObject(failure)) {
+                    throw failure;
+                }
+            }
+        }
+        return new HoldState(held, decided, readable);
     }
 
     /** Returns the time of a new decision. It is later than the last one, even if this host's clock is behind. */

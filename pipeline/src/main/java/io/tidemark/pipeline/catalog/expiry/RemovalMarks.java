@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.expiry;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -51,11 +52,11 @@ public final class RemovalMarks {
     }
 
     /** Lists the marks of a system. */
-    public static Mono<RemovalMarks> of(SealedObjects objects, SystemIdentifier system) {
-        return Flux.concat(
-                        objects.names(ObjectNames.holdPrefix(system)),
-                        objects.names(ObjectNames.tombstonePrefix(system)))
-                .collect(() -> new RemovalMarks(objects, system), RemovalMarks::add);
+    public static RemovalMarks of(SealedObjects objects, SystemIdentifier system) {
+        RemovalMarks marks = new RemovalMarks(objects, system);
+        awaitDone(objects.names(ObjectNames.holdPrefix(system)).doOnNext(marks::add));
+        awaitDone(objects.names(ObjectNames.tombstonePrefix(system)).doOnNext(marks::add));
+        return marks;
     }
 
     /** Returns the state of one backup's removal. Lists only the marks of this backup. */
@@ -75,6 +76,11 @@ public final class RemovalMarks {
             decisions.add(decision);
             rounds.merge(decision.label(), decision.round(), Math::max);
         }
+    }
+
+    /** Emits whether a backup has not been removed. One that is only marked still exists. */
+    public Mono<Boolean> exists(BackupLabel label) {
+        return of(label).map(removal -> removal.phase() != Phase.REMOVED);
     }
 
     /** Whether a person wants the backup to be kept for ever. */

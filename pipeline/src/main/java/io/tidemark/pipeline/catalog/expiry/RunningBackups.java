@@ -46,21 +46,9 @@ public final class RunningBackups {
     private RunningBackups() {}
 
     /**
-     * Returns the last intent of each backup that has no manifest and whose deadline has not passed. A backup whose process was
-     * killed is included until its deadline. Intents that cannot be read are left out. Fails with the store's errors.
-     */
-    public static Flux<Intent> of(SealedObjects objects, SystemIdentifier system, Instant now) {
-        return objects.names(ObjectNames.backupPrefix(system))
-                .collect(RunningBackups::new, RunningBackups::add)
-                .flatMapIterable(found -> found.unfinished(system))
-                .flatMapSequential(name -> read(objects, name), AT_ONCE, 1)
-                .map(SignOfLife::intent)
-                .filter(intent -> intent.deadline().isAfter(now));
-    }
-
-    /**
-     * Does the same without the backups that seem to be killed: they have been silent for too long, or since before a backup began that has
-     * ended.
+     * Returns the last intent of each backup that has no manifest and whose deadline has not passed. Backups that seem to be killed are left
+     * out: they have been silent for too long, or since before a backup began that has ended. So are intents that cannot be read. Fails with
+     * the store's errors.
      */
     public static Flux<SignOfLife> alive(SealedObjects objects, SystemIdentifier system, Instant now) {
         return objects.names(ObjectNames.backupPrefix(system))

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.catalog.expiry;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -13,10 +16,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -66,28 +69,35 @@ public final class UnfinishedBackups {
      * @param over backups whose deadline is before this time are left out. Before it relies on that, the caller must make sure
      *     that they cannot be completed any more.
      */
-    public static Mono<UnfinishedBackups> of(SealedObjects objects, SystemIdentifier system, Instant over) {
-        return RemovalMarks.of(objects, system)
-                .flatMapMany(marks -> objects.names(ObjectNames.backupPrefix(system))
-                        .collect(
-                                Labels::new,
-                                (labels, name) -> ObjectNames.parse(name).ifPresent(labels::add))
-                        .flatMapIterable(Labels::unfinished)
-                        // Ignore what is left of a removed backup.
-                        .filterWhen(
-                                label -> marks.of(label).map(removal -> removal.phase() != RemovalMarks.Phase.REMOVED)))
-                .flatMapSequential(label -> live(objects, system, label), AT_ONCE, 1)
-                .filter(live -> !live.isOver(over))
-                .collectList()
-                .map(UnfinishedBackups::new);
+    public static UnfinishedBackups of(SealedObjects objects, SystemIdentifier system, Instant over) {
+        RemovalMarks marks = RemovalMarks.of(objects, system);
+        Set<BackupLabel> begun = new TreeSet<>();
+        Set<BackupLabel> finished = new HashSet<>();
+        awaitDone(objects.names(ObjectNames.backupPrefix(system)).doOnNext(object -> {
+            CatalogName name = ObjectNames.parse(object).orElse(null);
+            if (name instanceof CatalogName.Manifest manifest) {
+                finished.add(manifest.label());
+            } else if (name instanceof CatalogName.Intent intent) {
+                begun.add(intent.label());
+            } else if (name instanceof CatalogName.Pack pack) {
+                begun.add(pack.label());
+            }
+        }));
+        begun.removeAll(finished);
+        return new UnfinishedBackups(awaitList(Flux.fromIterable(begun)
+                // Ignore what is left of a removed backup.
+                .filterWhen(marks::exists)
+                .flatMapSequential(
+                        label -> lastIntent(objects, system, label)
+                                .singleOptional()
+                                .map(intent -> new Live(label, intent.orElse(null))),
+                        AT_ONCE,
+                        1)
+                .filter(live -> !live.isOver(over))));
     }
 
-    private static Mono<Live> live(SealedObjects objects, SystemIdentifier system, BackupLabel label) {
-        return lastIntent(objects, system, label).map(intent -> new Live(label, intent.orElse(null)));
-    }
-
-    /** Returns the intent with the highest number; empty if there is none, or it cannot be read. */
-    public static Mono<Optional<Intent>> lastIntent(SealedObjects objects, SystemIdentifier system, BackupLabel label) {
+    /** Emits the intent with the highest number; empty if there is none, or it cannot be read. */
+    public static Mono<Intent> lastIntent(SealedObjects objects, SystemIdentifier system, BackupLabel label) {
         return objects.names(ObjectNames.intentPrefix(system, label))
                 .filter(name -> ObjectNames.parse(name)
                         .filter(parsed -> parsed.kind() == CatalogName.Kind.INTENT)
@@ -95,9 +105,7 @@ public final class UnfinishedBackups {
                 .takeLast(1)
                 .next()
                 .flatMap(name -> SmallDocuments.read(objects, name, Intent::read))
-                .map(Optional::of)
-                .onErrorResume(Unreadable::isAboutOneObject, unreadable -> Mono.just(Optional.empty()))
-                .defaultIfEmpty(Optional.empty());
+                .onErrorComplete(Unreadable::isAboutOneObject);
     }
 
     /** Leaves out backups that are given up. A dry run needs this, because it does not record that. */
@@ -147,26 +155,5 @@ public final class UnfinishedBackups {
         return running.stream()
                 .map(Live::firstSegment)
                 .anyMatch(first -> first == null || segment.compareTo(first.withTimeline(segment.timeline())) >= 0);
-    }
-
-    /** Collects the labels that have objects, but no manifest. */
-    private static final class Labels {
-        private final Set<BackupLabel> begun = new TreeSet<>();
-        private final Set<BackupLabel> finished = new HashSet<>();
-
-        void add(CatalogName name) {
-            if (name instanceof CatalogName.Manifest manifest) {
-                finished.add(manifest.label());
-            } else if (name instanceof CatalogName.Intent intent) {
-                begun.add(intent.label());
-            } else if (name instanceof CatalogName.Pack pack) {
-                begun.add(pack.label());
-            }
-        }
-
-        Set<BackupLabel> unfinished() {
-            begun.removeAll(finished);
-            return begun;
-        }
     }
 }

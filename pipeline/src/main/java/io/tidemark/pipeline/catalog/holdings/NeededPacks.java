@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.holdings;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -10,6 +12,7 @@ import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.ObjectName;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -17,7 +20,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * The packs of one system that are still needed: those that manifests name, and all packs that running backups may use. Needs
@@ -39,24 +41,22 @@ public final class NeededPacks {
      * @param removed further backups to leave out; in a dry run their removal is not recorded in the repository
      * @param live the running backups. They must have been listed before: a backup that ends in between is then found by its
      *     manifest
-     * @return fails if a manifest cannot be opened, because then nobody knows which packs it names
+     * @throws TidemarkException if a manifest cannot be opened, because then nobody knows which packs it names
      */
-    public static Mono<NeededPacks> of(
+    public static NeededPacks of(
             Repository repository, SystemIdentifier system, UnfinishedBackups live, Set<BackupLabel> removed) {
         NeededPacks needed = new NeededPacks(live);
-        return RemovalMarks.of(repository.objects(), system)
-                .flatMapMany(marks -> repository
-                        .objects()
-                        .names(ObjectNames.backupPrefix(system))
-                        .mapNotNull(name -> ObjectNames.parse(name)
-                                .map(CatalogName::original)
-                                .orElse(null))
-                        .ofType(CatalogName.Manifest.class)
-                        .filter(manifest -> !removed.contains(manifest.label()))
-                        .filterWhen(manifest -> marks.of(manifest.label())
-                                .map(removal -> removal.phase() != RemovalMarks.Phase.REMOVED)))
-                .flatMap(manifest -> packs(repository, manifest.objectName()).doOnNext(needed::add), AT_ONCE, 32)
-                .then(Mono.just(needed));
+        RemovalMarks marks = RemovalMarks.of(repository.objects(), system);
+        awaitDone(repository
+                .objects()
+                .names(ObjectNames.backupPrefix(system))
+                .mapNotNull(name ->
+                        ObjectNames.parse(name).map(CatalogName::original).orElse(null))
+                .ofType(CatalogName.Manifest.class)
+                .filter(manifest -> !removed.contains(manifest.label()))
+                .filterWhen(manifest -> marks.exists(manifest.label()))
+                .flatMap(manifest -> packs(repository, manifest.objectName()).doOnNext(needed::add), AT_ONCE, 32));
+        return needed;
     }
 
     private static Flux<ManifestLine.Pack> packs(Repository repository, ObjectName name) {

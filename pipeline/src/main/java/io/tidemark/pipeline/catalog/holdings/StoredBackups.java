@@ -66,7 +66,7 @@ final class StoredBackups {
 
     SortedMap<BackupLabel, Removal> readRemovals() {
 
-        RemovalMarks removals = await(RemovalMarks.of(objects, system));
+        RemovalMarks removals = RemovalMarks.of(objects, system);
         SortedMap<BackupLabel, Removal> all = new TreeMap<>();
         listed.forEach((label, stored) -> {
             if (stored.hasManifest()) {
@@ -79,7 +79,7 @@ final class StoredBackups {
 
     List<Backup> readBackups() {
 
-        RemovalMarks removals = await(RemovalMarks.of(objects, system));
+        RemovalMarks removals = RemovalMarks.of(objects, system);
         return List.copyOf(awaitList(Flux.fromIterable(listed.entrySet())
                 .flatMapSequential(one -> backup(one.getKey(), one.getValue(), removals), BACKUPS_AT_ONCE, 1)));
     }

@@ -3,7 +3,6 @@ package io.tidemark.pipeline.maintenance.copy;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -16,9 +15,9 @@ import io.tidemark.pipeline.maintenance.expire.Holds;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Carries holds and their release into the target. If the two repositories differ about a backup, the later decision counts, and a
@@ -54,7 +53,7 @@ final class HoldCopy {
 
     /** Counts what would be done. */
     void plan() {
-        awaitEach(steps(), step -> {
+        forEachDue(step -> {
             route.plan(step.objects());
             tell(step);
         });
@@ -62,7 +61,7 @@ final class HoldCopy {
 
     /** Runs before the backups are copied, so that no expiry finds a held backup without its hold. */
     void run() {
-        awaitEach(steps(), step -> {
+        forEachDue(step -> {
             if (step.source().held()) {
                 hold(step);
             } else {
@@ -71,18 +70,19 @@ final class HoldCopy {
         });
     }
 
-    private Flux<Step> steps() {
-        return route.from
+    private void forEachDue(Consumer<Step> action) {
+        Flux<BackupLabel> labels = route.from
                 .objects()
                 .names(ObjectNames.holdPrefix(system))
                 .filter(name -> route.share.isWhole())
                 .mapNotNull(name -> label(ObjectNames.parse(name).orElse(null)))
-                .distinctUntilChanged()
-                .transform(inTurn(label -> Mono.zip(
-                        HoldState.of(route.from, system, label),
-                        HoldState.of(route.to, system, label),
-                        (source, target) -> new Step(label, source, target))))
-                .filter(Step::isDue);
+                .distinctUntilChanged();
+        awaitEach(labels, label -> {
+            Step step = new Step(label, HoldState.of(route.from, system, label), HoldState.of(route.to, system, label));
+            if (step.isDue()) {
+                action.accept(step);
+            }
+        });
     }
 
     private static @Nullable BackupLabel label(@Nullable CatalogName name) {

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
@@ -103,14 +102,15 @@ public record Abandonment(MarkWriter writer) {
 
     /** Returns whether a backup leads to another timeline that is not abandoned. */
     private static boolean hasAnother(Found found, TimelineMarks marks, TimelineId timeline) {
-        return awaitList(new KnownTimelines(found.repository()).of(found.system())).stream()
-                .filter(other ->
-                        !other.timeline().equals(timeline) && !marks.abandoned().contains(other.timeline()))
-                .anyMatch(other -> found.system().backups().stream()
-                        .filter(RootInfo.Backup::isKept)
-                        .map(RootInfo.Backup::header)
-                        .filter(Objects::nonNull)
-                        .anyMatch(header -> other.isReachedFrom(DatedBackup.of(header, /* held= */ false))));
+        return new KnownTimelines(found.repository())
+                .of(found.system()).stream()
+                        .filter(other -> !other.timeline().equals(timeline)
+                                && !marks.abandoned().contains(other.timeline()))
+                        .anyMatch(other -> found.system().backups().stream()
+                                .filter(RootInfo.Backup::isKept)
+                                .map(RootInfo.Backup::header)
+                                .filter(Objects::nonNull)
+                                .anyMatch(header -> other.isReachedFrom(DatedBackup.of(header, /* held= */ false))));
     }
 
     /** Returns the number of the mark that says this: the last one, or the next that fits. 0 if no mark is needed. */

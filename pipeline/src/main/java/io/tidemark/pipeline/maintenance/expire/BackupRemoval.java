@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -15,7 +16,6 @@ import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import java.time.Duration;
 import java.time.Instant;
-import reactor.core.publisher.Mono;
 
 /** Marks one backup for removal, and decides the removal. Each step is one put, so if two processes try at once, one of them decides. */
 record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel label, MarkWriter writer) {
@@ -24,8 +24,9 @@ record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel
         return await(RemovalMarks.of(repository.objects(), system, label));
     }
 
-    Mono<Boolean> isHeld() {
-        return repository.store().stat(ObjectNames.hold(system, label)).hasElement();
+    boolean isHeld() {
+        return awaitOptional(repository.store().stat(ObjectNames.hold(system, label)))
+                .isPresent();
     }
 
     /**
@@ -46,7 +47,7 @@ record BackupRemoval(Repository repository, SystemIdentifier system, BackupLabel
                 ObjectNames.tombstone(system, label, round),
                 "tombstone",
                 new Tombstone(label, round, now, now.plus(grace), reason).write());
-        if (await(isHeld())) {
+        if (isHeld()) {
             decide(round, Verdict.UNDO);
         }
         return state();

@@ -112,9 +112,10 @@ public final class Expiry {
                     repository.name(), mode.isDryRun(), List.of(), 0, 0, 0, 0, List.of(), List.of(), List.of(), 0);
         }
         RootInfo info = RootInfo.of(repository);
-        List<KnownTimeline> timelines = await(new KnownTimelines(repository).of(info));
-        return new Expiry(repository, info, policy, writer, mode)
-                .run(timelines, await(new KnownTimelines(repository).lines(info, timelines)));
+        KnownTimelines known = new KnownTimelines(repository);
+        List<KnownTimeline> timelines = new ArrayList<>();
+        info.systems().forEach(system -> timelines.addAll(known.of(system)));
+        return new Expiry(repository, info, policy, writer, mode).run(timelines, known.lines(info, timelines));
     }
 
     /** @param lines see {@link KnownTimelines#lines} */
@@ -154,7 +155,7 @@ public final class Expiry {
                         labels(system, Fate.EXPIRED).stream()
                                 .map(label -> found(label).header)
                                 .toList(),
-                        sweep.running());
+                        sweep::running);
             }
         });
         return new ExpiryReport(
@@ -291,12 +292,11 @@ public final class Expiry {
      * mark; here the mark exists before intents are listed. So at least one of the two sees the other.
      */
     private Outcome remove(Found found, Tombstone tombstone, List<String> reasons) {
-        var runningAndHeld = await(UnfinishedBackups.of(repository.objects(), found.system.system(), over)
-                .zipWith(removal(found).isHeld()));
-        if (runningAndHeld.getT2()) {
+        UnfinishedBackups running = UnfinishedBackups.of(repository.objects(), found.system.system(), over);
+        if (removal(found).isHeld()) {
             return decide(found, tombstone, Verdict.UNDO, List.of("it is held"));
         }
-        BackupLabel user = runningAndHeld.getT1().userOf(found.backup.label());
+        BackupLabel user = running.userOf(found.backup.label());
         return user == null
                 ? decide(found, tombstone, Verdict.REMOVE, reasons)
                 : found.is(

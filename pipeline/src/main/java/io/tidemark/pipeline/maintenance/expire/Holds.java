@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -48,7 +47,7 @@ public record Holds(MarkWriter writer) {
      */
     public Optional<HoldReport> hold(Repository repository, BackupLabel label) {
         return system(repository, label).map(system -> {
-            HoldState before = await(HoldState.of(repository, system, label));
+            HoldState before = HoldState.of(repository, system, label);
             // The first hold tells its time itself.
             if (before.decided() > 0) {
                 noteChange(repository, system, label, before);
@@ -76,7 +75,7 @@ public record Holds(MarkWriter writer) {
     /** Lets the policy decide about the backup again. Empty if the repository has no backup of this label. */
     public Optional<HoldReport> release(Repository repository, BackupLabel label) {
         return system(repository, label).map(system -> {
-            noteChange(repository, system, label, await(HoldState.of(repository, system, label)));
+            noteChange(repository, system, label, HoldState.of(repository, system, label));
             awaitDone(repository.store().delete(ObjectNames.hold(system, label)));
             return new HoldReport(repository.name(), label, Standing.RELEASED, List.of(), null);
         });
@@ -109,11 +108,13 @@ public record Holds(MarkWriter writer) {
         for (Inventory system : RootInfo.of(repository).systems()) {
             for (Backup backup : system.backups()) {
                 if (backup.label().equals(label)) {
-                    return await(Mono.zip(
-                            sequential(new BackupClosure(repository, system, backup)::missing),
-                            reach(repository, system.system(), backup.header()).singleOptional(),
-                            (missing, walTo) ->
-                                    new HoldReport(repository.name(), label, standing, missing, walTo.orElse(null))));
+                    return new HoldReport(
+                            repository.name(),
+                            label,
+                            standing,
+                            new BackupClosure(repository, system, backup).missing(),
+                            awaitOptional(reach(repository, system.system(), backup.header()))
+                                    .orElse(null));
                 }
             }
         }

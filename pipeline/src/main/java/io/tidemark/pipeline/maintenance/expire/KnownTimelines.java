@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -23,6 +22,7 @@ import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -41,12 +41,9 @@ final class KnownTimelines {
     }
 
     /** If a history or a time cannot be read, it counts as unknown. The policy then keeps more. */
-    Mono<List<KnownTimeline>> of(RootInfo info) {
-        return Flux.fromIterable(info.systems()).transform(inTurn(this::of, 1)).collectList();
-    }
-
-    Flux<KnownTimeline> of(Inventory system) {
-        return Flux.fromIterable(system.timelines()).flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1);
+    List<KnownTimeline> of(Inventory system) {
+        return awaitList(Flux.fromIterable(system.timelines())
+                .flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1));
     }
 
     private Mono<KnownTimeline> known(Inventory system, Timeline timeline) {
@@ -89,25 +86,25 @@ final class KnownTimelines {
      * Returns the timelines that may be production, of those systems in which the newest backups need not be its backups: some
      * timelines were in use side by side, or are abandoned.
      */
-    Mono<List<KnownTimeline>> lines(RootInfo info, List<KnownTimeline> all) {
-        return Flux.fromIterable(info.systems())
-                .transform(inTurn(
-                        system -> sequential(() -> SpanSearch.timelinesInUse(repository, system))
-                                .map(KnownTimelines::mayBeProduction)
-                                // If a history file is missing, or no backup leads anywhere, each timeline may be the
-                                // one.
-                                .onErrorReturn(
-                                        error -> error instanceof IntegrityFailed || error instanceof RefusedForSafety,
-                                        any -> true)
-                                .flatMapIterable(wanted -> all.stream()
-                                        .filter(one ->
-                                                one.system().equals(system.system()) && wanted.test(one.timeline()))
-                                        .toList()),
-                        1))
-                .collectList();
+    List<KnownTimeline> lines(RootInfo info, List<KnownTimeline> all) {
+        List<KnownTimeline> lines = new ArrayList<>();
+        for (Inventory system : info.systems()) {
+            Predicate<TimelineId> wanted = mayBeProduction(system);
+            all.stream()
+                    .filter(one -> one.system().equals(system.system()) && wanted.test(one.timeline()))
+                    .forEach(lines::add);
+        }
+        return lines;
     }
 
-    private static Predicate<TimelineId> mayBeProduction(TimelinesInUse inUse) {
+    private Predicate<TimelineId> mayBeProduction(Inventory system) {
+        TimelinesInUse inUse;
+        try {
+            inUse = SpanSearch.timelinesInUse(repository, system);
+        } catch (IntegrityFailed | RefusedForSafety unknown) {
+            // If a history file is missing, or no backup leads anywhere, each timeline may be the one.
+            return any -> true;
+        }
         return timeline -> (inUse.isUndecided() || !inUse.abandoned().isEmpty())
                 && (inUse.newest().equals(Optional.of(timeline))
                         || inUse.parallel().stream()

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** Gives up the backups of one system that were interrupted long ago, and deletes what they and the removed backups have left. */
 final class Sweep {
@@ -59,7 +58,7 @@ final class Sweep {
                 givenUp.add(label);
             } else if (backup.state() == State.UNFINISHED) {
                 Optional<Intent> intent =
-                        await(UnfinishedBackups.lastIntent(repository.objects(), system.system(), label));
+                        awaitOptional(UnfinishedBackups.lastIntent(repository.objects(), system.system(), label));
                 UnfinishedBackups.Live live = new UnfinishedBackups.Live(label, intent.orElse(null));
                 if (live.isOver(live.needsAllWal() ? passed : over)
                         && (deletion.mode().isDryRun()
@@ -74,9 +73,9 @@ final class Sweep {
         }
     }
 
-    /** Lists the running backups anew when it is subscribed. */
-    Mono<UnfinishedBackups> running() {
-        return UnfinishedBackups.of(repository.objects(), system.system(), over).map(live -> live.without(givenUp));
+    /** Lists the running backups anew. */
+    UnfinishedBackups running() {
+        return UnfinishedBackups.of(repository.objects(), system.system(), over).without(givenUp);
     }
 
     /**
@@ -95,8 +94,8 @@ final class Sweep {
             return;
         }
         // List running backups before manifests. A backup that ends in between is then seen at least once.
-        UnfinishedBackups live = await(UnfinishedBackups.of(repository.objects(), system.system(), over));
-        NeededPacks needed = await(NeededPacks.of(repository, system.system(), live, removed));
+        UnfinishedBackups live = UnfinishedBackups.of(repository.objects(), system.system(), over);
+        NeededPacks needed = NeededPacks.of(repository, system.system(), live, removed);
         for (BackupLabel label : removed) {
             deletion.delete(repository
                     .store()

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -60,7 +61,8 @@ final class WalExpiry {
     }
 
     /** @param undoable backups that have expired but can still be brought back; the WAL that they need themselves is kept */
-    void expire(Inventory system, RetentionDecision decision, List<Header> undoable, Mono<UnfinishedBackups> running) {
+    void expire(
+            Inventory system, RetentionDecision decision, List<Header> undoable, Supplier<UnfinishedBackups> running) {
         SystemIdentifier id = system.system();
         WalSegmentSize size = system.segmentSize();
         if (size == null) {
@@ -69,9 +71,9 @@ final class WalExpiry {
             }
             return;
         }
-        var liveAndLast = await(running.zipWith(WalLedger.of(repository.objects(), id)));
-        UnfinishedBackups live = liveAndLast.getT1();
-        ExpiredWal last = liveAndLast.getT2();
+
+        UnfinishedBackups live = running.get();
+        ExpiredWal last = await(WalLedger.of(repository.objects(), id));
         if (live.needsAllWal() != null) {
             leave(system, "backup " + live.needsAllWal() + " has no manifest yet, and does not say which WAL it needs");
             return;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -108,7 +109,7 @@ public final class Repair {
         BackupLabel label = backup.label();
         Instant now = writer.clock().instant();
         if (backup.state() != State.ABANDONED) {
-            Intent intent = await(UnfinishedBackups.lastIntent(repository.objects(), system, label))
+            Intent intent = awaitOptional(UnfinishedBackups.lastIntent(repository.objects(), system, label))
                     .orElse(null);
             if (intent == null) {
                 return "none of its intents can be decrypted, so it may still be running";
@@ -126,12 +127,12 @@ public final class Repair {
         // A newer backup names this one in its intent first and then looks for its manifest, so it cannot be
         // overlooked.
         // Running backups are listed before manifests, so that one which ends in between is seen at least once.
-        UnfinishedBackups live = await(UnfinishedBackups.of(repository.objects(), system, now));
+        UnfinishedBackups live = UnfinishedBackups.of(repository.objects(), system, now);
         BackupLabel user = live.userOf(label);
         if (user != null) {
             return "backup " + user + " is running and may refer to its packs";
         }
-        return await(NeededPacks.of(repository, system, live, Set.of())).hasAny(label) ? REFERRED_TO : null;
+        return NeededPacks.of(repository, system, live, Set.of()).hasAny(label) ? REFERRED_TO : null;
     }
 
     /** Deletes packs before intents, because an intent tells people what the packs were. The manifest is kept. */
