@@ -1,7 +1,5 @@
 package io.tidemark.it.tampering;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.crypto.keyset.SealingKeyset;
@@ -14,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
-import reactor.core.scheduler.Schedulers;
 
 /** Forges a generation of the keyset. This needs no secret, because HPKE encrypts with the recipient's public key. */
 final class ForgedGeneration {
@@ -29,12 +26,9 @@ final class ForgedGeneration {
                 RepositoryMarker.parse(ByteBuffer.wrap(Files.readAllBytes(root.resolve("tidemark.json"))));
         RecoveryPublicKey key = RecoveryPublicKey.parsePem(Files.readString(recoveryPublicKey));
         try (SealingKeyset other = SealingKeyset.create()) {
-            Generation forged = requireNonNull(new GenerationMaker(
-                            List.of(new RecipientChoice.OfRecovery("recovery", key)),
-                            Clock.systemUTC(),
-                            Schedulers.immediate())
-                    .make(other, marker.cluster(), 2)
-                    .block());
+            Generation forged = new GenerationMaker(
+                            List.of(new RecipientChoice.OfRecovery("recovery", key)), Clock.systemUTC())
+                    .make(other, marker.cluster(), 2);
             Files.write(to, forged.toJson());
         }
     }

@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.keys;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.keyset.RecipientKind;
+import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyCacheSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
@@ -25,10 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** The key providers and recipients that the configuration names, as objects. */
@@ -105,34 +105,26 @@ public final class ConfiguredKeys {
     }
 
     /** Returns the recipients for a new generation of the keyset. Reads the files of public keys. */
-    public Mono<List<RecipientChoice>> recipients() {
-        return Flux.fromIterable(settings.recipients())
-                .transform(inTurn(this::recipient))
-                .collectList();
+    public List<RecipientChoice> recipients() {
+        return settings.recipients().stream().map(this::recipient).toList();
     }
 
     /**
-     * Creates the keys of {@code keys.recipients} that do not exist yet, if their providers can do that. Emits those that were
-     * created. Fails as the providers fail.
+     * Creates the keys of {@code keys.recipients} that do not exist yet, if their providers can do that. Fails as the providers fail.
+     *
+     * @param made gets each key as soon as it was created
      */
-    public Flux<WantedKey> create() {
-        return Flux.fromIterable(settings.recipients())
-                .ofType(RecipientSettings.OfProvider.class)
-                .transform(inTurn(
-                        recipient -> {
-                            KeySource source = source(recipient.provider());
-                            KeyCreator creator = source.creator();
-                            String key = recipient.key();
-                            return creator == null || key == null
-                                    ? Mono.empty()
-                                    : creator.create(key)
-                                            .filter(outcome -> outcome == KeyCreator.Outcome.MADE)
-                                            .map(made -> new WantedKey(
-                                                    source.provider(),
-                                                    KeyReference.named(key),
-                                                    wrapper(source, recipient)));
-                        },
-                        1));
+    public void create(Consumer<WantedKey> made) {
+        for (RecipientSettings recipient : settings.recipients()) {
+            if (recipient instanceof RecipientSettings.OfProvider of) {
+                KeySource source = source(of.provider());
+                KeyCreator creator = source.creator();
+                String key = of.key();
+                if (creator != null && key != null && creator.create(key) == KeyCreator.Outcome.MADE) {
+                    made.accept(new WantedKey(source.provider(), KeyReference.named(key), wrapper(source, of)));
+                }
+            }
+        }
     }
 
     /**
@@ -185,14 +177,13 @@ public final class ConfiguredKeys {
         return identities;
     }
 
-    private Mono<RecipientChoice> recipient(RecipientSettings recipient) {
+    private RecipientChoice recipient(RecipientSettings recipient) {
         if (recipient instanceof RecipientSettings.Recovery recovery) {
-            return RecoveryKeyFile.publicKey(recovery.publicKey(), files)
-                    .map(key -> new RecipientChoice.OfRecovery(
-                            isAlone(RecipientSettings.Recovery.class::isInstance) ? "recovery" : "recovery-" + key.id(),
-                            key));
+            RecoveryPublicKey key = await(RecoveryKeyFile.publicKey(recovery.publicKey(), files));
+            return new RecipientChoice.OfRecovery(
+                    isAlone(RecipientSettings.Recovery.class::isInstance) ? "recovery" : "recovery-" + key.id(), key);
         }
-        return Mono.fromCallable(() -> ofProvider((RecipientSettings.OfProvider) recipient));
+        return ofProvider((RecipientSettings.OfProvider) recipient);
     }
 
     private RecipientChoice ofProvider(RecipientSettings.OfProvider recipient) {

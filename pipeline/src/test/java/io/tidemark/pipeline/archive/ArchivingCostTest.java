@@ -245,12 +245,10 @@ final class ArchivingCostTest {
 
     private void generation(MemoryStore store, int number) {
         GenerationMaker maker = new GenerationMaker(
-                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, new SecureRandom())),
-                ArchiveBench.CLOCK,
-                bench.files);
+                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, new SecureRandom())), ArchiveBench.CLOCK);
         store.plant(
                 ObjectNames.generation(number).value(),
-                maker.make(keyset, CLUSTER, number).block().toJson());
+                maker.make(keyset, CLUSTER, number).toJson());
     }
 
     private RepositoryAccess access() {

@@ -165,7 +165,7 @@ final class SecretsStayInTheirFilesTest {
         if (configuration.keys().providers().containsKey("box")) {
             keys.provider("box").fetch(KeyReference.named("k")).block(PATIENCE).close();
         } else {
-            assertThat(keys.recipients().block(PATIENCE)).isNotEmpty();
+            assertThat(keys.recipients()).isNotEmpty();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.keys;
 
-import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** If the caller cancels while a keyset is opened, the keyset is still overwritten. */
 final class CancelledOpeningTest {
@@ -75,8 +73,8 @@ final class CancelledOpeningTest {
         };
         cluster.plant(
                 1,
-                one(new GenerationMaker(List.of(recipient), TestCluster.CLOCK, Schedulers.immediate())
-                                .make(cluster.keyset, cluster.marker.cluster(), 1))
+                new GenerationMaker(List.of(recipient), TestCluster.CLOCK)
+                        .make(cluster.keyset, cluster.marker.cluster(), 1)
                         .toJson());
         return new KeysetAccess(List.of(identity), RootExpectation.exactly(cluster.root()), memory, cluster.log);
     }

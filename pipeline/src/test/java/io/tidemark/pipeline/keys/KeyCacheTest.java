@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.keys;
 
-import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -40,8 +39,8 @@ class KeyCacheTest {
         ConfiguredKeys keys = keys("0s");
         cluster.plant(
                 1,
-                one(new GenerationMaker(one(keys.recipients()), TestCluster.CLOCK, Schedulers.immediate())
-                                .make(cluster.keyset, cluster.marker.cluster(), 1))
+                new GenerationMaker(keys.recipients(), TestCluster.CLOCK)
+                        .make(cluster.keyset, cluster.marker.cluster(), 1)
                         .toJson());
     }
 

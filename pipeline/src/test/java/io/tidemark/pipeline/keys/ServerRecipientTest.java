@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Opens keysets with keys of a server, also if somebody has changed the repository. */
 class ServerRecipientTest {
@@ -182,8 +181,8 @@ class ServerRecipientTest {
     }
 
     private Generation generation(int number, RecipientChoice... recipients) {
-        return one(new GenerationMaker(List.of(recipients), TestCluster.CLOCK, Schedulers.immediate())
-                .make(cluster.keyset, cluster.marker.cluster(), number));
+        return new GenerationMaker(List.of(recipients), TestCluster.CLOCK)
+                .make(cluster.keyset, cluster.marker.cluster(), number);
     }
 
     private void plant(int number, RecipientChoice... recipients) {

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.keys;
 
-import static io.tidemark.pipeline.keys.Await.one;
-
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
@@ -20,7 +18,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * The keys of a cluster, and one repository of it in memory, made by the production code. The cluster's uuid follows from its
@@ -62,13 +59,12 @@ final class TestCluster {
     }
 
     Generation generation(int number, SealingKeyset of, KeyProvider to, RecoveryPublicKey orTo) {
-        return one(new GenerationMaker(
+        return new GenerationMaker(
                         List.of(
                                 new RecipientChoice.OfFile(to, KeyReference.ONLY, RANDOM),
                                 new RecipientChoice.OfRecovery("recovery", orTo)),
-                        CLOCK,
-                        Schedulers.immediate())
-                .make(of, marker.cluster(), number));
+                        CLOCK)
+                .make(of, marker.cluster(), number);
     }
 
     void store(int number) {

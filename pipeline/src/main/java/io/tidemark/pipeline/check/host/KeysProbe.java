@@ -41,7 +41,7 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
             }
         }
         report.attempt(() -> {
-            int count = await(keys.recipients()).size();
+            int count = keys.recipients().size();
             if (count == 0) {
                 report.warn(
                         "keys.recipients is empty: `tidemark keys rotate` does not know which keys may open the"

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.cli.keys;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
 import picocli.CommandLine.Command;
@@ -27,11 +25,10 @@ public final class KeysCommand {
      * error, because it exists from then on, even if the command fails later.
      */
     public static void createMissingKeys(CommandContext context) {
-        awaitDone(context.keys()
-                .create()
-                .doOnNext(made -> context.console()
+        context.keys()
+                .create(made -> context.console()
                         .err()
                         .println("made " + Printable.of(made.key().described()) + " at provider \""
-                                + made.provider().name() + "\"")));
+                                + made.provider().name() + "\""));
     }
 }

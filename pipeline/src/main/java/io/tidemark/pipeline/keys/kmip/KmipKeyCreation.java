@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.keys.kmip;
 
-import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.UniqueIdentifier;
@@ -23,8 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Creates a key for Tidemark and activates it. Most servers accept a second key with the same name. So the name is searched
@@ -56,77 +56,82 @@ final class KmipKeyCreation {
      * Creates the key if there is none. Fails with {@code KmipException} and {@link KeysFailed}. A server that does not answer
      * never counts as one without the key.
      */
-    Mono<Outcome> create(KeyReference reference) {
+    Outcome create(KeyReference reference) {
         return attempt(reference, 1);
     }
 
-    private Mono<Outcome> attempt(KeyReference reference, int attempt) {
+    private Outcome attempt(KeyReference reference, int attempt) {
         if (attempt > MOST_ATTEMPTS) {
-            return Mono.error(() -> new KeysFailed(
+            throw new KeysFailed(
                     Reason.AMBIGUOUS,
                     "others make " + reference.described() + " at this moment",
                     "run the command again when they are done",
-                    null));
+                    null);
         }
-        return search.located(reference).flatMap(ids -> switch (ids.size()) {
-            case 0 ->
-                unlessArchived(reference)
-                        .then(Mono.defer(() -> made(reference)))
-                        .flatMap(id -> alone(id, reference, attempt))
-                        .onErrorResume(
-                                KmipKeyCreation::isNameTaken,
-                                taken -> attempt == 1
-                                        ? attempt(reference, attempt + 1)
-                                        : anothers(reference, (KmipException) taken));
-            case 1 -> ready(ids.get(0), reference).thenReturn(Outcome.PRESENT);
-            default -> several(ids, reference);
-        });
+        List<UniqueIdentifier> ids = await(search.located(reference));
+        if (ids.size() > 1) {
+            throw several(ids, reference);
+        }
+        if (ids.size() == 1) {
+            makeReady(ids.get(0), reference);
+            return Outcome.PRESENT;
+        }
+        try {
+            requireNotArchived(reference);
+            return createAlone(reference) ? Outcome.MADE : attempt(reference, attempt + 1);
+        } catch (KmipException refused) {
+            if (!KmipFailure.isNameTaken(refused)) {
+                throw refused;
+            }
+            if (attempt > 1) {
+                throw anothers(reference, refused);
+            }
+            return attempt(reference, attempt + 1);
+        }
     }
 
     /** Refuses the name of an archived key. When that key is recovered, there would be two with the same name. */
-    private Mono<Void> unlessArchived(KeyReference reference) {
-        return search.hidden(reference)
+    private void requireNotArchived(KeyReference reference) {
+        awaitOptional(search.hidden(reference))
                 .filter(hidden -> hidden.where() == Locate.Storage.ARCHIVED)
-                .flatMap(archived -> Mono.error(archived.failure(null)));
-    }
-
-    private static boolean isNameTaken(Throwable failure) {
-        return failure instanceof KmipException refused && KmipFailure.isNameTaken(refused);
+                .ifPresent(archived -> {
+                    throw archived.failure(null);
+                });
     }
 
     /** The failure if the server says that the name exists, but does not show the key. */
-    private <T> Mono<T> anothers(KeyReference reference, KmipException taken) {
-        return Mono.error(new KeysFailed(
+    private static KeysFailed anothers(KeyReference reference, KmipException taken) {
+        return new KeysFailed(
                 Reason.AMBIGUOUS,
                 "the server refuses a second " + reference.described() + ", but does not show us the first one: "
                         + KmipRefusals.said(taken),
                 "the first one belongs to another owner, or was destroyed. Nothing was made: name another key in "
                         + "keys.recipients",
-                taken));
+                taken);
     }
 
-    private Mono<UniqueIdentifier> made(KeyReference reference) {
-        return server.ask(new Create(Attributes.of(
+    /** Creates a key and activates it. Returns false if another process has created one too; our key is then set aside. */
+    private boolean createAlone(KeyReference reference) {
+        UniqueIdentifier own = await(server.ask(new Create(Attributes.of(
                 Attribute.algorithm(CryptographicAlgorithm.AES),
                 Attribute.lengthBits(BITS),
                 Attribute.usage(ENCRYPT_AND_DECRYPT),
                 // The name is cut in the same way as in a search.
-                Attribute.pgTdeName(String.valueOf(reference.key())))));
-    }
-
-    private Mono<Outcome> alone(UniqueIdentifier own, KeyReference reference, int attempt) {
-        return search.located(reference).flatMap(ids -> {
-            if (ids.equals(List.of(own))) {
-                return activated(own)
-                        .onErrorMap(KmipException.class, refused -> halfMade(own, reference, refused))
-                        .thenReturn(Outcome.MADE);
-            }
-            return setAside(own, reference).then(Mono.defer(() -> attempt(reference, attempt + 1)));
-        });
+                Attribute.pgTdeName(String.valueOf(reference.key()))))));
+        if (!await(search.located(reference)).equals(List.of(own))) {
+            setAside(own, reference);
+            return false;
+        }
+        try {
+            activate(own);
+            return true;
+        } catch (KmipException refused) {
+            throw halfMade(own, reference, refused);
+        }
     }
 
     /** The key stays at the server. The next run finds it by its name and activates it. */
-    private static Throwable halfMade(UniqueIdentifier own, KeyReference reference, KmipException refused) {
+    private static RuntimeException halfMade(UniqueIdentifier own, KeyReference reference, KmipException refused) {
         return refused.isTransient()
                 ? refused
                 : new KeysFailed(
@@ -138,33 +143,34 @@ final class KmipKeyCreation {
     }
 
     /** Renames our key. If the server cannot do that, the next search finds both and reports them. */
-    private Mono<Void> setAside(UniqueIdentifier own, KeyReference reference) {
-        String other = KmipKeyProvider.LEFT_OVER + own;
-        return server.ask(new ModifyAttribute(
-                        own, Attribute.pgTdeName(String.valueOf(reference.key())), Attribute.name(other)))
-                .thenReturn(other)
-                .onErrorResume(
-                        KmipException.class,
-                        refused -> refused.isTransient()
-                                ? Mono.error(refused)
-                                : Mono.just(String.valueOf(reference.key())))
-                .doOnNext(name -> events.report(Event.of(KmipKeyEvent.KEY_LEFT_OVER)
-                        .with("provider", server.settings().name())
-                        .with("key", reference.described())
-                        .with("left", own)
-                        .with("left-as", name)))
-                .then();
+    private void setAside(UniqueIdentifier own, KeyReference reference) {
+        String name = KmipKeyProvider.LEFT_OVER + own;
+        try {
+            awaitDone(server.ask(new ModifyAttribute(
+                    own, Attribute.pgTdeName(String.valueOf(reference.key())), Attribute.name(name))));
+        } catch (KmipException refused) {
+            if (refused.isTransient()) {
+                throw refused;
+            }
+            name = String.valueOf(reference.key());
+        }
+        events.report(Event.of(KmipKeyEvent.KEY_LEFT_OVER)
+                .with("provider", server.settings().name())
+                .with("key", reference.described())
+                .with("left", own)
+                .with("left-as", name));
     }
 
     /** Checks an existing key, and activates it if necessary. An interrupted run may have left it inactive. */
-    private Mono<Void> ready(UniqueIdentifier id, KeyReference reference) {
-        return reading.found(id, reference).map(Attributes::state).flatMap(state -> {
-            KeysFailed unfit = unfit(state, KeyReading.identified(reference.key(), id));
-            if (unfit != null) {
-                return Mono.error(unfit);
-            }
-            return state.equals(Optional.of(State.PRE_ACTIVE)) ? activated(id) : Mono.empty();
-        });
+    private void makeReady(UniqueIdentifier id, KeyReference reference) {
+        Optional<State> state = await(reading.found(id, reference)).state();
+        KeysFailed unfit = unfit(state, KeyReading.identified(reference.key(), id));
+        if (unfit != null) {
+            throw unfit;
+        }
+        if (state.equals(Optional.of(State.PRE_ACTIVE))) {
+            activate(id);
+        }
     }
 
     private static @Nullable KeysFailed unfit(Optional<State> state, KeyReference which) {
@@ -185,33 +191,27 @@ final class KmipKeyCreation {
     }
 
     /** Activates the key. If the server refuses, another process may have activated it in the meantime. */
-    private Mono<Void> activated(UniqueIdentifier id) {
-        return server.ask(new Activate(id))
-                .then()
-                .onErrorResume(
-                        KmipException.class,
-                        refused -> refused.isTransient()
-                                ? Mono.error(refused)
-                                : reading.state(id)
-                                        .flatMap(state -> state.equals(Optional.of(State.ACTIVE))
-                                                ? Mono.empty()
-                                                : Mono.error(refused)));
+    private void activate(UniqueIdentifier id) {
+        try {
+            awaitDone(server.ask(new Activate(id)));
+        } catch (KmipException refused) {
+            if (refused.isTransient() || !await(reading.state(id)).equals(Optional.of(State.ACTIVE))) {
+                throw refused;
+            }
+        }
     }
 
-    private Mono<Outcome> several(List<UniqueIdentifier> ids, KeyReference reference) {
-        return Flux.fromIterable(ids)
-                .transform(inTurn(
-                        id -> reading.found(id, reference)
-                                .map(Attributes::state)
-                                .map(state ->
-                                        id + " (" + state.map(StateWords::of).orElse("state not told") + ")"),
-                        1))
-                .collect(ArrayList<String>::new, ArrayList::add)
-                .flatMap(found -> Mono.error(new KeysFailed(
-                        Reason.AMBIGUOUS,
-                        found.size() + " keys have the name \"" + reference.key() + "\": " + KeySearch.some(found),
-                        "an interrupted run may have left one. Name another key in keys.recipients, or rename all except "
-                                + "the one in use, whose identifier `tidemark keys status` shows",
-                        null)));
+    private KeysFailed several(List<UniqueIdentifier> ids, KeyReference reference) {
+        List<String> found = new ArrayList<>();
+        for (UniqueIdentifier id : ids) {
+            Optional<State> state = await(reading.found(id, reference)).state();
+            found.add(id + " (" + state.map(StateWords::of).orElse("state not told") + ")");
+        }
+        return new KeysFailed(
+                Reason.AMBIGUOUS,
+                found.size() + " keys have the name \"" + reference.key() + "\": " + KeySearch.some(found),
+                "an interrupted run may have left one. Name another key in keys.recipients, or rename all except "
+                        + "the one in use, whose identifier `tidemark keys status` shows",
+                null);
     }
 }

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.kmip.KmipException;
 import io.tidemark.pipeline.config.KeyProviderSettings;
@@ -68,9 +71,9 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, KeyWrappe
     }
 
     @Override
-    public Mono<Outcome> create(String key) {
+    public Outcome create(String key) {
         KeyReference reference = KeyReference.named(key);
-        return told(limit.on(ready(making.create(reference))), reference);
+        return await(told(limit.on(ready(sequential(() -> making.create(reference)))), reference));
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.keys.provider;
 
-import reactor.core.publisher.Mono;
-
-/** A provider that can create keys for Tidemark. Errors, threads and cancellation are the same as for a {@link KeyProvider}. */
+/** A provider that can create keys for Tidemark. It fails as a {@link KeyProvider} does, and waits as {@code control.Await} says. */
 public interface KeyCreator {
     /**
      * Creates a usable key of 32 random bytes with this name, unless there is one. An existing key is not changed, except that
@@ -11,7 +9,7 @@ public interface KeyCreator {
      *
      * @return whether the key was created or existed before
      */
-    Mono<Outcome> create(String name);
+    Outcome create(String name);
 
     /** The result of a creation. */
     enum Outcome {

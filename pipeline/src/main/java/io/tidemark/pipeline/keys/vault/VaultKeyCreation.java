@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.keys.vault;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.KeyCreator.Outcome;
@@ -9,7 +11,6 @@ import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Creates a key. Nothing is written before the server has confirmed that the mount is a KV store of version 2. Any other store
@@ -33,26 +34,27 @@ final class VaultKeyCreation {
      *
      * @param missing why the key could not be read: it does not exist, or our token may not read it
      */
-    Mono<Outcome> create(KeyReference reference, MountVersion version, KeysFailed missing) {
+    Outcome create(KeyReference reference, MountVersion version, KeysFailed missing) {
         return switch (version) {
-            case TWO -> written(reference);
-            case ONE -> Mono.error(refusals.versionOneCannotCreate(reference));
+            case TWO -> write(reference);
+            case ONE -> throw refusals.versionOneCannotCreate(reference);
             case UNKNOWN ->
-                Mono.error(VaultSession.isDenied(missing) ? missing : refusals.unknownStoreCannotCreate(reference));
+                throw VaultSession.isDenied(missing) ? missing : refusals.unknownStoreCannotCreate(reference);
         };
     }
 
-    private Mono<Outcome> written(KeyReference reference) {
+    private Outcome write(KeyReference reference) {
         String path = KeyPath.of(place.mount(), reference);
-        return session.<Outcome>ask(
-                        token -> VaultRequest.post(place, path, token, NewKey.json(random)),
-                        (answer, read, told) -> created(answer, read, reference, told))
-                .onErrorResume(
-                        VaultSession::isDenied,
-                        denied -> mayCreateOnly(reference)
-                                .filter(Boolean::booleanValue)
-                                .map(there -> Outcome.PRESENT)
-                                .switchIfEmpty(Mono.error(denied)));
+        try {
+            return await(session.<Outcome>ask(
+                    token -> VaultRequest.post(place, path, token, NewKey.json(random)),
+                    (answer, read, told) -> created(answer, read, reference, told)));
+        } catch (KeysFailed failure) {
+            if (VaultSession.isDenied(failure) && mayCreateOnly(reference)) {
+                return Outcome.PRESENT;
+            }
+            throw failure;
+        }
     }
 
     private Outcome created(VaultAnswer answer, KeyVersion read, KeyReference reference, @Nullable String told) {
@@ -80,14 +82,14 @@ final class VaultKeyCreation {
      * Returns whether the token may create this key but not change it. If its write was refused nevertheless, the key exists,
      * because Vault then demands the right {@code update}. Every token may ask for its own rights.
      */
-    private Mono<Boolean> mayCreateOnly(KeyReference reference) {
+    private boolean mayCreateOnly(KeyReference reference) {
         // Of all characters that a path may have, only the quotation mark has a meaning in JSON.
         String path = place.mount() + "/data/" + String.valueOf(reference.key()).replace("\"", "\\\"");
         byte[] body = ("{\"paths\":[\"" + path + "\"]}").getBytes(StandardCharsets.UTF_8);
-        return session.ask(
+        return await(session.ask(
                         token -> VaultRequest.post(place, "/v1/sys/capabilities-self", token, body.clone()),
                         (answer, read, told) -> answer.status() == 200 && Capabilities.areToCreateOnly(answer))
-                .onErrorReturn(KeysFailed.class, false);
+                .onErrorReturn(KeysFailed.class, false));
     }
 
     /** Collects the rights in the answer. */

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.keys.vault;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.netty.bootstrap.Bootstrap;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
@@ -81,17 +84,24 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator {
 
     /** Reads the key before it writes, so that a token without the right to change an existing key works too. */
     @Override
-    public Mono<Outcome> create(String key) {
-        KeyReference reference = KeyReference.named(key);
-        return fetchOnce(reference)
-                .map(there -> {
-                    there.close();
-                    return Outcome.PRESENT;
-                })
-                .onErrorResume(
-                        VaultKeyProvider::isNotSeen,
-                        missing -> version().flatMap(known -> making.create(reference, known, (KeysFailed) missing)))
-                .onErrorMap(KeysFailed.class, refusals::of);
+    public Outcome create(String key) {
+        try {
+            return createUnlessThere(KeyReference.named(key));
+        } catch (KeysFailed failure) {
+            throw refusals.of(failure);
+        }
+    }
+
+    private Outcome createUnlessThere(KeyReference reference) {
+        try {
+            awaitDone(fetchOnce(reference).doOnNext(FetchedKey::close));
+            return Outcome.PRESENT;
+        } catch (KeysFailed missing) {
+            if (!isNotSeen(missing)) {
+                throw missing;
+            }
+            return making.create(reference, await(version()), missing);
+        }
     }
 
     /** Returns the server's certificates, and how long our token is valid. Fails with {@code KeysFailed}. */

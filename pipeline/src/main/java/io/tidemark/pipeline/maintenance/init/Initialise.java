@@ -170,7 +170,7 @@ public final class Initialise {
         String uuid = uuid(random);
         try (SealingKeyset keyset = SealingKeyset.create()) {
             awaitDone(GenerationStore.put(
-                    first.store(), 1, await(maker.make(keyset, uuid, 1)).toJson()));
+                    first.store(), 1, maker.make(keyset, uuid, 1).toJson()));
         }
         // Another run may have put its keyset first. Whichever is there now is the cluster's, if we can open it.
         return open(first.lookAgain());

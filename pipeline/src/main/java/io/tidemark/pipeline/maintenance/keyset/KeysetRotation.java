@@ -99,8 +99,7 @@ public final class KeysetRotation {
                 try (SealingKeyset keyset = keys == Keys.ONE_MORE
                         ? opened.keyset().withNewPrimary()
                         : SealingKeyset.parse(opened.keyset().json())) {
-                    Generation made =
-                            await(maker.make(keyset, marker.cluster(), free(deciding, others, there.number())));
+                    Generation made = maker.make(keyset, marker.cluster(), free(deciding, others, there.number()));
                     if (await(GenerationStore.put(deciding.store(), made.number(), made.toJson()))
                             != GenerationStore.Outcome.TAKEN) {
                         return report(

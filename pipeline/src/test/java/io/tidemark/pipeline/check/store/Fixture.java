@@ -99,7 +99,7 @@ public final class Fixture {
                         "prod",
                         access,
                         new RepositoryAccess(access, Schedulers.immediate()),
-                        new GenerationMaker(choices, CLOCK, Schedulers.immediate()),
+                        new GenerationMaker(choices, CLOCK),
                         new InitAdmission(null, InitAdmission.Mode.REFUSE, CLOCK, "test", Schedulers.immediate()),
                         CLOCK,
                         RANDOM)

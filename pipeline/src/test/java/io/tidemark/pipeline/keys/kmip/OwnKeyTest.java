@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.keys.kmip;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.pipeline.keys.Await.one;
 import static io.tidemark.pipeline.keys.kmip.Kms.ALICE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -64,7 +65,7 @@ final class OwnKeyTest {
     void create_absentKey_makesAnActiveOneOf256BitsThatIsFound(Dialect dialect) {
         KmipKeyProvider provider = kms(dialect).provider();
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.MADE);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.MADE);
 
         String id = kms.keys.named(NAME).get(0);
         assertThat(kms.keys.state(id)).isEqualTo(State.ACTIVE);
@@ -77,9 +78,9 @@ final class OwnKeyTest {
     @Test
     void create_secondTime_leavesTheKeyAsItIs() {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.PRESENT);
 
         assertThat(kms.keys.named(NAME)).hasSize(1);
     }
@@ -89,8 +90,8 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
         String typed = "é".repeat(127);
 
-        assertThat(one(provider.create(typed))).isEqualTo(Outcome.MADE);
-        assertThat(one(provider.create(typed))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(typed)).isEqualTo(Outcome.MADE);
+        assertThat(provider.create(typed)).isEqualTo(Outcome.PRESENT);
         assertThat(kms.keys.ids()).hasSize(1);
     }
 
@@ -101,13 +102,14 @@ final class OwnKeyTest {
     void create_connectionLostWhileItWasDone_isFinishedByTheNextRun(Operation lost) {
         KmipKeyProvider provider = kms(Dialect.PYKMIP).provider();
         kms.keys.distort(lost, reply -> Reply.resetting());
-        assertThat(failure(provider.create(NAME)).isTransient()).isTrue();
+        assertThat(failure(sequential(() -> provider.create(NAME))).isTransient())
+                .isTrue();
         kms.keys.calm();
         if (lost == Operation.ACTIVATE) {
             kms.keys.put(kms.keys.named(NAME).get(0), State.PRE_ACTIVE);
         }
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.PRESENT);
 
         assertThat(kms.keys.named(NAME))
                 .singleElement()
@@ -119,7 +121,7 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
         kms.keys.distort(Operation.LOCATE, reply -> Reply.resetting());
 
-        assertThat(failure(provider.create(NAME)).reason()).isEqualTo(Reason.UNREACHABLE);
+        assertThat(failure(sequential(() -> provider.create(NAME))).reason()).isEqualTo(Reason.UNREACHABLE);
 
         assertThat(kms.keys.asked()).doesNotContain(Operation.CREATE);
     }
@@ -130,7 +132,7 @@ final class OwnKeyTest {
         String[] theirs = new String[1];
         kms.keys.before(Operation.CREATE, () -> theirs[0] = kms.keys.keep(ALICE, NAME, new byte[32]));
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.PRESENT);
 
         FetchedKey fetched = one(provider.fetch(OWN));
         assertThat(fetched.id()).isEqualTo(theirs[0]);
@@ -144,7 +146,7 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(dialect).provider();
         kms.keys.before(Operation.CREATE, () -> kms.keys.keep(ALICE, NAME, new byte[32]));
 
-        one(provider.create(NAME));
+        provider.create(NAME);
 
         String ours = kms.keys.ids().get(1);
         assertThat(kms.keys.state(ours)).isEqualTo(State.PRE_ACTIVE);
@@ -164,7 +166,7 @@ final class OwnKeyTest {
         kms.keys.refuse(Operation.MODIFY_ATTRIBUTE, 0x04, "no such operation");
         kms.keys.before(Operation.CREATE, () -> kms.keys.keep(ALICE, NAME, new byte[32]));
 
-        KeysFailed failure = failure(provider.create(NAME));
+        KeysFailed failure = failure(sequential(() -> provider.create(NAME)));
 
         assertThat(failure.reason()).isEqualTo(Reason.AMBIGUOUS);
         assertThat(kms.keys.ids()).hasSize(2).allSatisfy(id -> {
@@ -180,7 +182,7 @@ final class OwnKeyTest {
         kms.keys.followTheSpecification();
         kms.keys.before(Operation.CREATE, () -> kms.keys.keep(ALICE, NAME, new byte[32]));
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.PRESENT);
 
         assertThat(kms.keys.ids())
                 .singleElement()
@@ -193,7 +195,7 @@ final class OwnKeyTest {
         kms.keys.followTheSpecification();
         String theirs = kms.keys.keep("bob", NAME, new byte[32]);
 
-        assertThat(failure(provider.create(NAME)))
+        assertThat(failure(sequential(() -> provider.create(NAME))))
                 .hasMessageContaining("refuses a second key \"" + NAME + "\"")
                 .satisfies(failure -> assertThat(failure.hint())
                         .hasValueSatisfying(hint -> assertThat(hint).contains("another owner", "Nothing was made")));
@@ -207,7 +209,7 @@ final class OwnKeyTest {
         String archived = kms.keys.keep(ALICE, NAME, new byte[32]);
         kms.keys.archive(archived);
 
-        assertThat(failure(provider.create(NAME)).reason()).isEqualTo(Reason.STATE);
+        assertThat(failure(sequential(() -> provider.create(NAME))).reason()).isEqualTo(Reason.STATE);
 
         assertThat(kms.keys.asked()).doesNotContain(Operation.CREATE);
     }
@@ -217,12 +219,12 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
         kms.keys.refuse(Operation.ACTIVATE, 0x0C, "not today");
 
-        assertThat(failure(provider.create(NAME)))
+        assertThat(failure(sequential(() -> provider.create(NAME))))
                 .hasMessageContaining(kms.keys.ids().get(0))
                 .hasMessageContaining("cannot be activated");
         kms.keys.calm();
 
-        assertThat(one(provider.create(NAME))).isEqualTo(Outcome.PRESENT);
+        assertThat(provider.create(NAME)).isEqualTo(Outcome.PRESENT);
         assertThat(kms.keys.ids()).hasSize(1);
     }
 
@@ -231,7 +233,7 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
         String theirs = theirsIsFoundForOurs();
 
-        KeysFailed failure = failure(provider.create(NAME));
+        KeysFailed failure = failure(sequential(() -> provider.create(NAME)));
 
         assertThat(failure.reason()).isEqualTo(Reason.WRONG);
         assertThat(failure).hasMessageContaining("theirs");
@@ -255,7 +257,7 @@ final class OwnKeyTest {
         String found = kms.keys.keep(ALICE, NAME, new byte[32]);
         kms.keys.refuse(Operation.GET_ATTRIBUTES, 0x0C, "no");
 
-        KeysFailed failure = failure(provider.create(NAME));
+        KeysFailed failure = failure(sequential(() -> provider.create(NAME)));
 
         assertThat(failure.reason()).isEqualTo(Reason.UNNAMED);
         assertThat(failure.hint()).hasValueSatisfying(hint -> assertThat(hint).contains("Get Attributes"));
@@ -277,12 +279,15 @@ final class OwnKeyTest {
         for (int round = 0; round < 10; round++) {
             String name = NAME + round;
             Mono.whenDelayError(
-                            server.provider().create(name).onErrorResume(KeysFailed.class, busy -> Mono.empty()),
-                            server.provider().create(name).onErrorResume(KeysFailed.class, busy -> Mono.empty()),
-                            server.provider().create(name).onErrorResume(KeysFailed.class, busy -> Mono.empty()))
+                            sequential(() -> server.provider().create(name))
+                                    .onErrorResume(KeysFailed.class, busy -> Mono.empty()),
+                            sequential(() -> server.provider().create(name))
+                                    .onErrorResume(KeysFailed.class, busy -> Mono.empty()),
+                            sequential(() -> server.provider().create(name))
+                                    .onErrorResume(KeysFailed.class, busy -> Mono.empty()))
                     .block();
 
-            one(server.provider().create(name));
+            server.provider().create(name);
 
             FetchedKey fetched = one(server.provider().fetch(KeyReference.named(name)));
             assertThat(kms.keys.state(String.valueOf(fetched.id()))).isEqualTo(State.ACTIVE);
@@ -295,7 +300,7 @@ final class OwnKeyTest {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
         kms.keys.put(kms.keys.keep(ALICE, NAME, new byte[32]), State.DEACTIVATED);
 
-        KeysFailed failure = failure(provider.create(NAME));
+        KeysFailed failure = failure(sequential(() -> provider.create(NAME)));
 
         assertThat(failure.reason()).isEqualTo(Reason.STATE);
         assertThat(failure).hasMessageContaining("deactivated");
@@ -309,7 +314,7 @@ final class OwnKeyTest {
         kms.keys.put(first, State.ACTIVE);
         String second = kms.keys.keep(ALICE, NAME, new byte[32]);
 
-        KeysFailed failure = failure(provider.create(NAME));
+        KeysFailed failure = failure(sequential(() -> provider.create(NAME)));
 
         assertThat(failure.reason()).isEqualTo(Reason.AMBIGUOUS);
         assertThat(failure).hasMessageContaining(first + " (active)").hasMessageContaining(second + " (pre-active)");
@@ -320,7 +325,7 @@ final class OwnKeyTest {
     @EnumSource(Dialect.class)
     void wrap_activeKey_isUnwrappedOnlyByTheSameKey(Dialect dialect) {
         KmipKeyProvider provider = kms(dialect).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         String id = kms.keys.named(NAME).get(0);
 
         Wrapped wrapped = wrapped(provider);
@@ -356,7 +361,7 @@ final class OwnKeyTest {
     @Test
     void wrap_keyThatMayNotEncrypt_isExplained() {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         kms.keys.permit(kms.keys.named(NAME).get(0), UsageMask.WRAP_KEY);
 
         KeysFailed failure = failure(Mono.defer(() -> provider.wrap(OWN, SecretBytes.copyOf(SECRET), BOUND)));
@@ -368,7 +373,7 @@ final class OwnKeyTest {
     @Test
     void wrap_keyThatMayNotLeaveItsServer_worksWhereAFetchIsDenied() {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         kms.keys.keepInside(kms.keys.named(NAME).get(0));
 
         Wrapped wrapped = wrapped(provider);
@@ -381,7 +386,7 @@ final class OwnKeyTest {
     @Test
     void unwrap_deactivatedKey_opensIfTheServerAllowsIt_andExplainsTheStateOtherwise() {
         KmipKeyProvider provider = kms(Dialect.PYKMIP).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         Wrapped wrapped = wrapped(provider);
         kms.keys.put(kms.keys.named(NAME).get(0), State.DEACTIVATED);
 
@@ -397,7 +402,7 @@ final class OwnKeyTest {
     @Test
     void unwrap_missingIdentifier_triesAllKeysWithTheName() {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         Wrapped wrapped = wrapped(provider);
         for (int i = 0; i < 3; i++) {
             kms.keys.put(kms.keys.keep(ALICE, NAME, new byte[32]), State.ACTIVE);
@@ -410,7 +415,7 @@ final class OwnKeyTest {
     @Test
     void unwrap_destroyedKey_isLost() {
         KmipKeyProvider provider = kms(Dialect.COSMIAN).provider();
-        one(provider.create(NAME));
+        provider.create(NAME);
         Wrapped wrapped = wrapped(provider);
         kms.keys.put(kms.keys.named(NAME).get(0), State.DESTROYED);
 

@@ -193,7 +193,7 @@ final class VaultKeyProviderTest extends KeyProviderContract {
     void create_absentKey_makesOneThatPgTdeWouldReadToo() {
         VaultKeyProvider provider = bench.provider();
 
-        assertThat(one(provider.create("tidemark-new"))).isEqualTo(KeyCreator.Outcome.MADE);
+        assertThat(provider.create("tidemark-new")).isEqualTo(KeyCreator.Outcome.MADE);
 
         FetchedKey made = one(provider.fetch(KeyReference.named("tidemark-new")));
         assertThat(made.bytes().length()).isEqualTo(32);
@@ -204,7 +204,7 @@ final class VaultKeyProviderTest extends KeyProviderContract {
     void create_keyThatIsThere_isLeftAsItIs() {
         VaultKeyProvider provider = bench.provider();
 
-        assertThat(one(provider.create("tidemark-prod"))).isEqualTo(KeyCreator.Outcome.PRESENT);
+        assertThat(provider.create("tidemark-prod")).isEqualTo(KeyCreator.Outcome.PRESENT);
 
         assertThat(one(provider.fetch(KEY)).check()).isEqualTo(CheckValue.of(bench.key()));
     }
@@ -214,10 +214,10 @@ final class VaultKeyProviderTest extends KeyProviderContract {
         bench.vault.allow("create", "read");
         VaultKeyProvider provider = bench.provider();
 
-        assertThat(one(provider.create("tidemark-new"))).isEqualTo(KeyCreator.Outcome.MADE);
+        assertThat(provider.create("tidemark-new")).isEqualTo(KeyCreator.Outcome.MADE);
         String made = bench.vault.fields("tidemark-new");
 
-        assertThat(one(provider.create("tidemark-new"))).isEqualTo(KeyCreator.Outcome.PRESENT);
+        assertThat(provider.create("tidemark-new")).isEqualTo(KeyCreator.Outcome.PRESENT);
         assertThat(bench.vault.fields("tidemark-new")).isEqualTo(made);
     }
 
@@ -226,10 +226,10 @@ final class VaultKeyProviderTest extends KeyProviderContract {
         bench.vault.allow("create");
         VaultKeyProvider provider = bench.provider();
 
-        assertThat(one(provider.create("tidemark-new"))).isEqualTo(KeyCreator.Outcome.MADE);
+        assertThat(provider.create("tidemark-new")).isEqualTo(KeyCreator.Outcome.MADE);
         String made = bench.vault.fields("tidemark-new");
 
-        assertThat(one(provider.create("tidemark-new"))).isEqualTo(KeyCreator.Outcome.PRESENT);
+        assertThat(provider.create("tidemark-new")).isEqualTo(KeyCreator.Outcome.PRESENT);
         assertThat(bench.vault.fields("tidemark-new")).isEqualTo(made);
     }
 
@@ -274,7 +274,7 @@ final class VaultKeyProviderTest extends KeyProviderContract {
 
         assertThat(found.check()).isEqualTo(CheckValue.of(bench.key()));
         assertThat(found.id()).isNull();
-        assertThat(one(bench.provider().create("tidemark-prod"))).isEqualTo(KeyCreator.Outcome.PRESENT);
+        assertThat(bench.provider().create("tidemark-prod")).isEqualTo(KeyCreator.Outcome.PRESENT);
     }
 
     /** Earlier versions of Tidemark created keys there, reported a failure, and yet read them later. */
@@ -287,12 +287,12 @@ final class VaultKeyProviderTest extends KeyProviderContract {
                 .put("data/tidemark-prod", "{\"options\":{\"cas\":0},\"data\":{\"key\":\"" + base64 + "\"}}");
 
         assertThat(one(bench.provider().fetch(KEY)).check()).isEqualTo(CheckValue.of(bench.key()));
-        assertThat(one(bench.provider().create("tidemark-prod"))).isEqualTo(KeyCreator.Outcome.PRESENT);
+        assertThat(bench.provider().create("tidemark-prod")).isEqualTo(KeyCreator.Outcome.PRESENT);
     }
 
     private KeysFailed refusedToCreate() {
-        KeysFailed refused = catchThrowableOfType(
-                KeysFailed.class, () -> one(bench.provider().create("tidemark-new")));
+        KeysFailed refused =
+                catchThrowableOfType(KeysFailed.class, () -> bench.provider().create("tidemark-new"));
         assertThat(refused).isNotNull();
         return refused;
     }

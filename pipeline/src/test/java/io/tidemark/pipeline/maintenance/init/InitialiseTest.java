@@ -146,8 +146,8 @@ class InitialiseTest {
 
     @Test
     void run_withoutRecoveryKey_isRefusedUnlessAllowed() {
-        GenerationMaker maker = new GenerationMaker(
-                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK, Schedulers.immediate());
+        GenerationMaker maker =
+                new GenerationMaker(List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK);
 
         assertThatThrownBy(() -> initialise(
                                 maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
@@ -163,7 +163,7 @@ class InitialiseTest {
 
     @Test
     void run_onlyARecoveryKey_isRefusedBecauseNobodyCouldArchive() {
-        GenerationMaker maker = new GenerationMaker(List.of(recovery()), CLOCK, Schedulers.immediate());
+        GenerationMaker maker = new GenerationMaker(List.of(recovery()), CLOCK);
 
         assertThatThrownBy(() -> initialise(
                                 maker, access(RootExpectation.notConfigured()), null, InitAdmission.Mode.REFUSE)
@@ -320,9 +320,7 @@ class InitialiseTest {
 
     private GenerationMaker maker() {
         return new GenerationMaker(
-                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM), recovery()),
-                CLOCK,
-                Schedulers.immediate());
+                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM), recovery()), CLOCK);
     }
 
     private static RecipientChoice recovery() {

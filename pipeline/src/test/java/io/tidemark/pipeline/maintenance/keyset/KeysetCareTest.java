@@ -168,8 +168,8 @@ class KeysetCareTest {
 
     @Test
     void rotate_recoveryKeyGoneFromTheConfiguration_isRefusedUnlessAllowed() {
-        GenerationMaker without = new GenerationMaker(
-                List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK, Schedulers.immediate());
+        GenerationMaker without =
+                new GenerationMaker(List.of(new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM)), CLOCK);
         KeysetRotation rotation = new KeysetRotation(access, without);
 
         assertThatThrownBy(() -> rotation.run(roots(first, second), RecoveryKey.REQUIRED))
@@ -187,7 +187,7 @@ class KeysetCareTest {
     }
 
     private KeysetRotation addressing(RecipientChoice... recipients) {
-        return new KeysetRotation(access, new GenerationMaker(List.of(recipients), CLOCK, Schedulers.immediate()));
+        return new KeysetRotation(access, new GenerationMaker(List.of(recipients), CLOCK));
     }
 
     @Test
@@ -326,8 +326,7 @@ class KeysetCareTest {
                         new RecipientChoice.OfFile(key, KeyReference.ONLY, RANDOM),
                         new RecipientChoice.OfRecovery(
                                 "recovery", RecoveryPrivateKey.generate(RANDOM).publicKey())),
-                CLOCK,
-                Schedulers.immediate());
+                CLOCK);
     }
 
     private KeysetAccess access(RootExpectation root) {

@@ -72,7 +72,7 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
                         repository.name(), repository.requirement(), context.newRoot(cluster, repository)))
                 .toList();
         prepareKeys.run();
-        GenerationMaker maker = new GenerationMaker(await(context.keys().recipients()), context.clock(), context.cpu());
+        GenerationMaker maker = new GenerationMaker(context.keys().recipients(), context.clock());
         InitAdmission admission =
                 new InitAdmission(system(), mode, context.clock(), ProductVersion.text(), context.cpu());
         return new Initialise(

@@ -34,7 +34,7 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
 
     /** Tells for each repository, as soon as it is known, whether the configured recipients can open its current generation. */
     public void standings(BiConsumer<KeysetStatus, List<RecipientStanding>> each) {
-        List<RecipientChoice> configured = await(context.keys().recipients());
+        List<RecipientChoice> configured = context.keys().recipients();
         KeysetAccess access = context.keysets(cluster);
         for (KeyRoot root : roots()) {
             KeysetStatus status = KeysetStatus.of(access, root);
@@ -68,7 +68,7 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     private KeysetRotation rotation() {
-        GenerationMaker maker = new GenerationMaker(await(context.keys().recipients()), context.clock(), context.cpu());
+        GenerationMaker maker = new GenerationMaker(context.keys().recipients(), context.clock());
         return new KeysetRotation(context.keysets(cluster), maker);
     }
 
