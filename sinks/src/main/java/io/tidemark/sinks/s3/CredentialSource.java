@@ -155,7 +155,7 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
                 why.append("; ")
                         .append(name)
                         .append(": ")
-                        .append(source.group(2).replaceFirst("(?s)(\\R|: ProfileFile\\().*", ""));
+                        .append(SdkWords.of(source.group(2).replaceFirst("(?s)(\\R|: ProfileFile\\().*", "")));
             }
         }
         return why.toString();

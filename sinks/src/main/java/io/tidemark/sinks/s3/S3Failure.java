@@ -257,14 +257,14 @@ final class S3Failure {
         }
         return error instanceof ApiCallTimeoutException || error instanceof ApiCallAttemptTimeoutException
                 ? "no answer in time from " + host()
-                : text;
+                : SdkWords.of(text);
     }
 
     private String said(Request asked, S3Exception answer, String code) {
         AwsErrorDetails details = answer.awsErrorDetails();
-        String message = details == null || details.errorMessage() == null ? "" : ": " + details.errorMessage();
-        String id = answer.requestId() == null ? "" : " (request " + answer.requestId() + ")";
-        return start(asked) + ": " + answer.statusCode() + (code.isEmpty() ? "" : " " + code) + message + id;
+        String message =
+                details == null || details.errorMessage() == null ? "" : ": " + SdkWords.of(details.errorMessage());
+        return start(asked) + ": " + answer.statusCode() + (code.isEmpty() ? "" : " " + code) + message;
     }
 
     private static String start(Request asked) {

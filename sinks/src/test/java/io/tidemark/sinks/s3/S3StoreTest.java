@@ -464,6 +464,25 @@ final class S3StoreTest {
     }
 
     @Test
+    void errors_haveNoDiagnosticsOfTheSdk() {
+        for (S3Fault fault : List.of(
+                S3Fault.any().closes(),
+                S3Fault.any().losesTheAnswer(),
+                S3Fault.any().answers(500, "InternalError"),
+                S3Fault.any().answersBody(502, "<html>Bad Gateway</html>"),
+                S3Fault.any().answersBody(503, ""),
+                S3Fault.any().answersBody(500, "<Error><Code>InternalError</Code></Error>"))) {
+            strike();
+            S3Store store = playing(fault);
+
+            assertThat(List.of(failure(attempt(store, SMALL)), failure(store.get(NAME)), failure(store.stat(NAME))))
+                    .allSatisfy(failure -> assertThat(failure.getMessage())
+                            .contains("s3://bucket/" + KEY)
+                            .doesNotContain("SDK", "Service:", "Status Code", "4442587FB7D0A2F9", "Unable to", "null"));
+        }
+    }
+
+    @Test
     void slowDown_isReported() {
         S3Store store = playing(S3Fault.any().nth(1).answers(503, "SlowDown"));
 
