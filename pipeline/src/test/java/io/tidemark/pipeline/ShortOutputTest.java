@@ -56,6 +56,28 @@ final class ShortOutputTest {
     }
 
     @Test
+    void restore_afterSetup_hasEachNoteOnce_andOnlyThoseThatApply() throws IOException {
+        cluster.at("keys").archive("89");
+        Files.writeString(cluster.data.resolve("postgresql.conf"), "");
+        Files.writeString(cluster.data.resolve("postgresql.auto.conf"), """
+                archive_mode = 'on'
+                archive_command = 'tidemark archive-push %p'
+                primary_slot_name = ''
+                primary_conninfo = 'host=a password=hush'
+                synchronous_standby_names = 'b'
+                """);
+        cluster.backup();
+
+        String said = restored();
+
+        assertThat(said.lines()).doesNotHaveDuplicates();
+        assertThat(said)
+                .containsOnlyOnce("shared_preload_libraries")
+                .contains("auto.conf: synchronous_standby_names = 'b'", "auto.conf: primary_conninfo")
+                .doesNotContain("archive_mode", "archive_command", "primary_slot_name", "hush");
+    }
+
+    @Test
     void verbose_addsTheSettingsAndTheNotesOfEveryCopy() {
         assertThat(restored("--verbose"))
                 .contains("archive_mode = 'off'", "archiving is off in the copy", "ALTER SYSTEM RESET");

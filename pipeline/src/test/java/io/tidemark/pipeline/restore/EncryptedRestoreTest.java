@@ -465,7 +465,7 @@ final class EncryptedRestoreTest {
 
         assertThat(bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS)
                         .notes())
-                .anyMatch(note -> note.contains("of pg_tde 2.2: an older one refuses to start"))
+                .anyMatch(note -> note.contains("of pg_tde 2.2: an older pg_tde refuses to start"))
                 .noneMatch(note -> note.contains("older than pg_tde 2.2"));
     }
 

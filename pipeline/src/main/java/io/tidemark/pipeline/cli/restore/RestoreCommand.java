@@ -320,16 +320,20 @@ public final class RestoreCommand implements Verb {
         }
     }
 
-    private static void showFiles(CommandContext context, Restore.Done done, Duration took) {
+    private void showFiles(CommandContext context, Restore.Done done, Duration took) {
         RestorePlan plan = done.plan();
         double seconds = Math.max(took.toMillis(), 1) / 1000.0;
         context.console()
                 .report(Weight.GOOD)
                 .println("restored    " + plan.files() + " files, " + Amounts.size(plan.bytes()) + " in "
                         + Amounts.time(took) + " (" + Amounts.rate(plan.bytes() / seconds) + ")");
-        done.remarks()
-                .forEach(remark ->
-                        context.console().report(Weight.NEEDS_A_PERSON).println(Printable.of("note        " + remark)));
+        (verbose ? done.remarks() : PlanText.news(plan, done.remarks()))
+                .stream()
+                        .filter(remark -> !plan.notes().contains(remark))
+                        .distinct()
+                        .forEach(remark -> context.console()
+                                .report(Weight.NEEDS_A_PERSON)
+                                .println(Printable.of("note        " + remark)));
     }
 
     /** Debian's own commands use the same variable to find the configuration of clusters. */

@@ -21,6 +21,14 @@ public final class ProgressLine implements Progress {
     private static final Duration ELSEWHERE = Duration.ofSeconds(10);
     private static final int RATE_SAMPLES = 20;
 
+    /**
+     * The first seconds are slower than the rest, because Java still compiles and connections are opened. So the time that is left is
+     * shown only after this long with a tenth of the work done, or else after {@link #ENOUGH_ALONE}.
+     */
+    private static final Duration ENOUGH_WITH_A_TENTH = Duration.ofSeconds(3);
+
+    private static final Duration ENOUGH_ALONE = Duration.ofMinutes(1);
+
     private final String what;
     private final Console console;
     private final Clock clock;
@@ -35,6 +43,7 @@ public final class ProgressLine implements Progress {
     private final long[] sampleBytes = new long[RATE_SAMPLES];
     private int samples;
     private long sampledSteps;
+    private long measuredMillis;
     private final TimeLeft left = new TimeLeft();
 
     /**
@@ -111,7 +120,9 @@ public final class ProgressLine implements Progress {
         long now = clock.millis();
         long bytes = done.get();
         long nowSteps = steps.get();
-        if (samples > 0) {
+        // A wait before the first byte, as for the server's checkpoint, says nothing about the pace.
+        if (samples > 0 && bytes > 0) {
+            measuredMillis += now - sampleTimes[last];
             left.add(now - sampleTimes[last], bytes - sampleBytes[last], nowSteps - sampledSteps);
         }
         sampledSteps = nowSteps;
@@ -134,7 +145,9 @@ public final class ProgressLine implements Progress {
             line.append(" of ").append(Amounts.size(all));
         }
         line.append(", ").append(Amounts.rate(rate));
-        double milliseconds = all > now ? left.of(all - now, stepsLeft(all - now)) : -1;
+        Duration enough = now >= all / 10 ? ENOUGH_WITH_A_TENTH : ENOUGH_ALONE;
+        double milliseconds =
+                all > now && measuredMillis >= enough.toMillis() ? left.of(all - now, stepsLeft(all - now)) : -1;
         if (milliseconds >= 0) {
             line.append(", ")
                     .append(Amounts.time(Duration.ofMillis((long) milliseconds + 500)))

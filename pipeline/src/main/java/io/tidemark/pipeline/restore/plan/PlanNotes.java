@@ -8,6 +8,7 @@ import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
 import io.tidemark.pipeline.restore.server.SmallConfiguration;
+import io.tidemark.pipeline.restore.tde.KeyPlan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,9 +17,11 @@ final class PlanNotes {
     private static final String PROMOTED =
             "at the target the server is promoted: it can be read and written, and what was not committed there is gone;"
                     + " --action pause keeps it read-only, to look first";
-    private static final List<String> OF_A_COPY = List.of(
+    static final String ARCHIVING_IS_OFF =
             "archiving is off in the copy (archive_mode, archive_command in postgresql.auto.conf); "
-                    + "--same-cluster leaves it as it was",
+                    + "--same-cluster leaves it as it was";
+    private static final List<String> OF_A_COPY = List.of(
+            ARCHIVING_IS_OFF,
             "the copy takes no part in production: it starts no logical subscription and no scheduled job; DROP"
                     + " SUBSCRIPTION in it would drop the origin's slot, unless ALTER SUBSCRIPTION ... SET (slot_name ="
                     + " NONE) comes first",
@@ -32,6 +35,7 @@ final class PlanNotes {
     static boolean isRoutine(String note) {
         return note.equals(PROMOTED)
                 || note.equals(TABLESPACES_COME_BACK)
+                || note.equals(KeyPlan.NEEDS_CURRENT_PG_TDE)
                 || OF_A_COPY.contains(note)
                 || note.startsWith(CopyConfiguration.ADOPTION);
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.branch.BranchName;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.server.RemovedSettings;
 import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -41,6 +42,17 @@ public final class PlanText {
                 .filter(note -> !PlanNotes.isRoutine(note))
                 .forEach(note -> lines.add("note        " + note));
         return lines;
+    }
+
+    /** Returns the remarks of a finished restore that add something to the {@link #brief} plan. */
+    public static List<String> news(RestorePlan plan, List<String> remarks) {
+        // The line "copy" of the brief plan says that archiving is off.
+        List<String> told = plan.notes().stream()
+                .filter(note -> !PlanNotes.isRoutine(note) || note.equals(PlanNotes.ARCHIVING_IS_OFF))
+                .toList();
+        return remarks.stream()
+                .filter(remark -> !RemovedSettings.isRoutine(remark, plan.settings(), told))
+                .toList();
     }
 
     /** Returns the whole plan. */

@@ -58,7 +58,7 @@ public final class OwnFiles {
         AutoConf.Rewritten conf = AutoConf.rewrite(
                 read(RestoredPaths.AUTO_CONF.under(plan.places().root())), plan.settings(), heading);
         List<String> remarks = new ArrayList<>();
-        conf.removed().forEach(line -> remarks.add("taken out of postgresql.auto.conf: " + line));
+        conf.removed().forEach(line -> remarks.add(RemovedSettings.remark(line)));
         AuthenticationFiles moved = new AuthenticationFiles(plan.places().root(), plan.survey()::isAtTop, remarks::add);
         root.replace(RestoredPaths.AUTO_CONF, moved.in(conf.bytes()));
         if (plan.survey().configurationNames().contains(RestoredPaths.CONF)

@@ -43,6 +43,10 @@ public record KeyPlan(
         KeyChoice.@Nullable NewKeys internalKeys,
         Map<String, String> settings,
         Set<FilePath> unwantedRings) {
+    /** The note of every restore whose key files have the current format. */
+    public static final String NEEDS_CURRENT_PG_TDE =
+            "the key files have the format of pg_tde 2.2: an older pg_tde refuses to start with them (\"wrong version\")";
+
     public KeyPlan {
         needed = List.copyOf(needed);
         notes = List.copyOf(notes);
@@ -143,7 +147,7 @@ public record KeyPlan(
                 .anyMatch(version -> version == KeyFileVersion.TDE_4 || version == KeyFileVersion.WEK_2);
         List<String> notes = new ArrayList<>();
         if (current) {
-            notes.add("the key files are of pg_tde 2.2: an older one refuses to start on them (\"wrong version\")");
+            notes.add(NEEDS_CURRENT_PG_TDE);
         }
         if (old) {
             notes.add(

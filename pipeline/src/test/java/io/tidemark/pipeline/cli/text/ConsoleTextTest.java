@@ -93,6 +93,13 @@ final class ConsoleTextTest {
     }
 
     @Test
+    void progress_atTheStart_hasNoEstimate() {
+        assertThat(progress(Sink.TERMINAL, Verbosity.NORMAL).split("\r", -1)[1])
+                .contains("backup: 50 %")
+                .doesNotContain("left");
+    }
+
+    @Test
     void progress_onATerminal_isOneLineThatGoesAway() {
         String text = progress(Sink.TERMINAL, Verbosity.NORMAL);
 
