@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import reactor.core.publisher.Mono;
 
 /** Segments that were archived while the principal key could not be fetched, and their conversion when it is back. */
 final class ConvertTest {
@@ -370,17 +369,14 @@ final class ConvertTest {
         }
     }
 
-    private ConvertReport run(Function<Convert, Function<Repository, Mono<ConvertReport>>> how) {
+    private ConvertReport run(Function<Convert, Function<Repository, ConvertReport>> how) {
         Convert convert = new Convert(
                 bench.server().principals(),
                 "tidemark test",
                 new Compress(1, bench.cpu),
                 Clock.offset(ArchiveBench.CLOCK, Duration.ofDays(1)),
                 bench.events::add);
-        ConvertReport report =
-                how.apply(convert).apply(bench.repository("a", store)).block(Duration.ofSeconds(60));
-        assertThat(report).isNotNull();
-        return report;
+        return how.apply(convert).apply(bench.repository("a", store));
     }
 
     private String only(CatalogName.Kind kind) {

@@ -233,8 +233,7 @@ final class ConvertedWalTest {
                         new Compress(1, bench.cpu),
                         ArchiveBench.CLOCK,
                         bench.events::add)
-                .run(bench.repository("a", store))
-                .block(Duration.ofSeconds(60));
+                .run(bench.repository("a", store));
         assertThat(report).extracting(ConvertReport::converted).isEqualTo(2L);
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.names;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -10,6 +12,7 @@ import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogChanges;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,9 +63,9 @@ public final class CatalogLog {
                 || CUT.stream().anyMatch(facts::isCut);
     }
 
-    /** Emits the segments with names or removals, oldest first. All removals are there; {@link #completed} adds missing names. */
-    public Mono<List<Inspected>> stored() {
-        return wal.search(CatalogLog::matters).transform(inTurn(this::whole, 1)).collectList();
+    /** Returns the segments with names or removals, oldest first. All removals are there; {@link #completed} adds missing names. */
+    public List<Inspected> stored() {
+        return awaitList(wal.search(CatalogLog::matters).transform(inTurn(this::whole, 1)));
     }
 
     /**
@@ -81,14 +84,13 @@ public final class CatalogLog {
     }
 
     /**
-     * Emits the segments with all their names.
+     * Returns the segments with all their names.
      *
-     * @param stored what {@link #stored} has emitted
+     * @param stored what {@link #stored} has returned
      * @param files where the catalogs are when the stretch begins; learns where they go
      * @param needed whether the names in a segment are needed; none after the first one that is not
      */
-    public Mono<List<Inspected>> completed(
-            List<Inspected> stored, CatalogFiles files, Predicate<WalSegmentName> needed) {
+    public List<Inspected> completed(List<Inspected> stored, CatalogFiles files, Predicate<WalSegmentName> needed) {
         Optional<WalSegmentName> move = stored.stream()
                 .filter(one -> one.facts().removals().stream()
                         .flatMap(removal -> removal.files().stream())
@@ -96,27 +98,24 @@ public final class CatalogLog {
                 .map(Inspected::segment)
                 .findFirst();
         if (!files.hasMoved() && move.isEmpty()) {
-            return Mono.just(stored);
+            return stored;
         }
-        return wal.search(facts -> facts.xids() != null || matters(facts))
+        List<WalSegmentName> all = awaitList(wal.search(facts -> facts.xids() != null || matters(facts))
                 .map(Inspected::segment)
-                .takeWhile(needed)
-                .collectList()
-                .flatMap(all -> {
-                    // The new relation map is written just before the commit, so it may be in the segment before.
-                    int first = files.hasMoved()
-                            ? 0
-                            : Math.max(
-                                    0,
-                                    (int) all.stream()
-                                                    .filter(one -> one.compareTo(move.get()) < 0)
-                                                    .count()
-                                            - 1);
-                    return readFrom(all.subList(first, all.size()), stored, files);
-                });
+                .takeWhile(needed));
+        // The new relation map is written just before the commit, so it may be in the segment before.
+        int first = files.hasMoved()
+                ? 0
+                : Math.max(
+                        0,
+                        (int) all.stream()
+                                        .filter(one -> one.compareTo(move.get()) < 0)
+                                        .count()
+                                - 1);
+        return readFrom(all.subList(first, all.size()), stored, files);
     }
 
-    private Mono<List<Inspected>> readFrom(List<WalSegmentName> segments, List<Inspected> stored, CatalogFiles files) {
+    private List<Inspected> readFrom(List<WalSegmentName> segments, List<Inspected> stored, CatalogFiles files) {
         List<Inspected> before = stored.stream()
                 .filter(one -> segments.isEmpty() || one.segment().compareTo(segments.get(0)) < 0)
                 .toList();
@@ -127,10 +126,13 @@ public final class CatalogLog {
             row.ifPresent(files::add);
             return row;
         };
-        return Flux.fromIterable(segments)
-                .transform(inTurn(segment -> read(segment, LogInspector.ofEverything(rows), files::isMoved), 1))
-                .filter(one -> matters(one.facts()))
-                .startWith(before)
-                .collectList();
+        List<Inspected> all = new ArrayList<>(before);
+        for (WalSegmentName segment : segments) {
+            Inspected one = await(read(segment, LogInspector.ofEverything(rows), files::isMoved));
+            if (matters(one.facts())) {
+                all.add(one);
+            }
+        }
+        return all;
     }
 }

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.catalog.names;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -65,7 +63,7 @@ public final class DropSearch {
 
         List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize());
         CatalogLog catalogs = new CatalogLog(sources.wal(spans));
-        List<Inspected> stored = await(catalogs.stored());
+        List<Inspected> stored = catalogs.stored();
         WalSegmentName last = stored.stream()
                 .filter(Inspected::removes)
                 .map(Inspected::segment)
@@ -82,7 +80,7 @@ public final class DropSearch {
             files.addStored(row);
         }
         return new Replay(log, names, stretch.from(), stretch.end())
-                .newestFirst(await(catalogs.completed(stored, files, segment -> segment.compareTo(last) <= 0)))
+                .newestFirst(catalogs.completed(stored, files, segment -> segment.compareTo(last) <= 0))
                 .map(removed -> removed.with(removed.objects().stream()
                         .filter(object -> wanted.fits(removed.databaseName(), object))
                         .toList()))

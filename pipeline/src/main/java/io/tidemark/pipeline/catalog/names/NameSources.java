@@ -115,7 +115,7 @@ public final class NameSources {
         CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
         rows.forEach(files::addStored);
         CatalogLog catalogs = new CatalogLog(wal(spans));
-        List<Inspected> segments = await(catalogs.completed(await(catalogs.stored()), files, segment -> true));
+        List<Inspected> segments = catalogs.completed(catalogs.stored(), files, segment -> true);
         return new TableNames(
                 rows,
                 segments.stream().flatMap(one -> one.facts().names().stream()).toList());

@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.maintenance.convert;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.archive.AsFoundConversion;
@@ -46,31 +49,29 @@ public final class Convert {
     }
 
     /** Counts the segments without a normal form. It reads only names; it opens and writes nothing. */
-    public Mono<ConvertReport> plan(Repository repository) {
-        return Systems.of(repository.store())
-                .transform(inTurn(
-                        system -> AsFoundObject.of(repository, system).bufferUntilChanged(AsFoundObject::segment), 1))
-                .collect(() -> new Count(repository.name()), Count::plan)
-                .map(Count::report);
+    public ConvertReport plan(Repository repository) {
+        Count count = new Count(repository.name());
+        for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
+            awaitEach(segments(repository, system), count::plan);
+        }
+        return count.report();
     }
 
     /** Converts the segments. Damaged objects and missing keys are listed in the report; errors of the store end the run. */
-    public Mono<ConvertReport> run(Repository repository) {
-        return Mono.defer(() -> {
-            Count count = new Count(repository.name());
-            return Systems.of(repository.store())
-                    .transform(inTurn(system -> converted(repository, system, count), 1))
-                    .then(Mono.fromSupplier(count::report));
-        });
+    public ConvertReport run(Repository repository) {
+        Count count = new Count(repository.name());
+        for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
+            try (AsFoundConversion conversion =
+                    new AsFoundConversion(repository, system, principals, tool, compress, clock, events)) {
+                awaitDone(segments(repository, system).flatMap(same -> converted(conversion, same, count), AT_ONCE));
+            }
+        }
+        return count.report();
     }
 
-    private Mono<Void> converted(Repository repository, SystemIdentifier system, Count count) {
-        return Mono.using(
-                () -> new AsFoundConversion(repository, system, principals, tool, compress, clock, events),
-                conversion -> AsFoundObject.of(repository, system)
-                        .bufferUntilChanged(AsFoundObject::segment)
-                        .flatMap(same -> converted(conversion, same, count), AT_ONCE)
-                        .then());
+    /** Emits for each segment the copies of all servers that archived it. */
+    private static Flux<List<AsFoundObject>> segments(Repository repository, SystemIdentifier system) {
+        return AsFoundObject.of(repository, system).bufferUntilChanged(AsFoundObject::segment);
     }
 
     private static Mono<Void> converted(AsFoundConversion conversion, List<AsFoundObject> same, Count count) {

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.restore.log;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
@@ -75,7 +73,7 @@ public final class ReplayedDatabases {
         CatalogFiles files = new CatalogFiles(Set.of(NamingCatalog.DATABASE));
         files.addMap(0, ByteBuffer.wrap(map));
         CatalogLog catalogs = new CatalogLog(wal());
-        for (CatalogLog.Inspected found : await(catalogs.completed(await(catalogs.stored()), files, any -> true))) {
+        for (CatalogLog.Inspected found : catalogs.completed(catalogs.stored(), files, any -> true)) {
             for (LogFacts.DatabaseRemoval removal : found.facts().databaseRemovals()) {
                 // Without a transaction ID, the database was only moved to another tablespace.
                 if (removal.xid() != 0 && isReplayed(removal.lsn())) {

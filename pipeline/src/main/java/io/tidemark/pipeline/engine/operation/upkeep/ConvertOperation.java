@@ -28,7 +28,7 @@ public record ConvertOperation(CommandContext context, ClusterSettings cluster) 
                 context.events());
         for (RepositorySettings settings : repositories) {
             try (Repository opened = await(context.open(cluster, settings))) {
-                each.accept(await(mode.isDryRun() ? convert.plan(opened) : convert.run(opened)));
+                each.accept(mode.isDryRun() ? convert.plan(opened) : convert.run(opened));
             }
         }
     }
