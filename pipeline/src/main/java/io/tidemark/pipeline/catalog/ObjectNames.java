@@ -168,10 +168,7 @@ public final class ObjectNames {
         return system + "/backup/";
     }
 
-    /** Returns the prefix of everything that belongs to one backup. */
-    public static String backupPrefix(SystemIdentifier system, BackupLabel label) {
-        return Forms.backup(system, label);
-    }
+
 
     /** Returns the prefix of all tombstones of a system and of the decisions about them. */
     public static String tombstonePrefix(SystemIdentifier system) {

@@ -240,13 +240,7 @@ public record RecoveryMap(
         return lanes.stream().map(Lane::lastCommit).filter(Objects::nonNull).max(Comparator.naturalOrder());
     }
 
-    /** Returns the earliest known moment. */
-    public Instant begin() {
-        return lanes.stream()
-                .flatMap(Lane::moments)
-                .min(Comparator.naturalOrder())
-                .orElse(at);
-    }
+
 
     /** Returns whether the repository has the history of more than one PostgreSQL cluster, for example after pg_upgrade. */
     public boolean hasManySystems() {

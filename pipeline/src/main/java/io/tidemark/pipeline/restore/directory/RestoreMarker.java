@@ -26,9 +26,7 @@ public record RestoreMarker(BackupLabel label, String directory, Instant started
     public static final String NAME = "tidemark.restore";
     private static final int MAX_BYTES = 64 << 10;
 
-    RestoreMarker(BackupLabel label, String directory, Instant started) {
-        this(label, directory, started, RestoreRequest.Onto.NOTHING);
-    }
+
 
     public byte[] write() {
         JsonObject json = new JsonObject();

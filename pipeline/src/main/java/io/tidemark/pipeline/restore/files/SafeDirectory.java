@@ -110,14 +110,7 @@ public final class SafeDirectory {
             });
         }
 
-        /** Sets mode and time, whatever the umask is, and makes the content durable, but not yet the name. */
-        void finish(FileMode mode, Instant modified) throws IOException {
-            settle(mode, modified);
-            gate.through(() -> {
-                channel.force(true);
-                return mode;
-            });
-        }
+
 
         /** Sets mode and time. Nothing is durable before {@link SafeDirectory#sync(FilePath)}. */
         void settle(FileMode mode, Instant modified) throws IOException {
