@@ -168,8 +168,6 @@ public final class ObjectNames {
         return system + "/backup/";
     }
 
-
-
     /** Returns the prefix of all tombstones of a system and of the decisions about them. */
     public static String tombstonePrefix(SystemIdentifier system) {
         return system + "/tombstone/";

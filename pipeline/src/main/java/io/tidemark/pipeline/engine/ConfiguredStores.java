@@ -7,7 +7,6 @@ import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
@@ -50,7 +49,12 @@ final class ConfiguredStores implements Stores {
     public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
         Instant time = asOf;
         if (time != null) {
-            return flowing(cluster, repository, earlier(cluster, repository, time));
+            RepositoryPlace.Bucket bucket = EarlierRepository.bucket(repository);
+            return flowing(
+                    cluster,
+                    repository,
+                    new EarlierRepository(
+                            buckets().store(bucket, cluster.name()).asOf(time)));
         }
         if (repository.place() instanceof RepositoryPlace.Directory place) {
             return flowing(
@@ -104,16 +108,6 @@ final class ConfiguredStores implements Stores {
     @Nullable
     Instant asOf() {
         return asOf;
-    }
-
-    private ObjectStore earlier(ClusterSettings cluster, RepositorySettings repository, Instant time) {
-        if (!(repository.place() instanceof RepositoryPlace.Bucket bucket)) {
-            throw new UsageError(
-                    "--repository-as-of: repository \"" + repository.name()
-                            + "\" is not in a bucket of S3, and only there earlier versions can be read",
-                    "name such a bucket with --repository");
-        }
-        return new EarlierRepository(buckets().store(bucket, cluster.name()).asOf(time));
     }
 
     Buckets buckets() {

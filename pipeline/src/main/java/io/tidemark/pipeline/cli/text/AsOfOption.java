@@ -1,9 +1,8 @@
 package io.tidemark.pipeline.cli.text;
 
 import io.tidemark.pipeline.catalog.UtcTime;
-import io.tidemark.pipeline.config.RepositoryPlace;
-import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.EarlierRepository;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.time.Instant;
@@ -40,28 +39,7 @@ public final class AsOfOption {
                     "--repository-as-of " + time + " is in the future: " + UtcTime.format(moment),
                     "give a time before the objects were deleted");
         }
-        List<RepositorySettings> all = context.configuration().repositories(chosen);
-        List<String> buckets = all.stream()
-                .filter(repository -> repository.place() instanceof RepositoryPlace.Bucket)
-                .map(RepositorySettings::name)
-                .toList();
-        if (buckets.isEmpty() || (!chosen.isEmpty() && buckets.size() < all.size())) {
-            String directory = all.stream()
-                    .map(RepositorySettings::name)
-                    .filter(name -> !buckets.contains(name))
-                    .findFirst()
-                    .orElseThrow();
-            if (context.configuration().repositories(List.of(directory)).get(0).place()
-                    instanceof RepositoryPlace.Cloud cloud) {
-                throw new UsageError(
-                        "--repository-as-of: repository \"" + directory + "\" is in "
-                                + cloud.settings().vendor().service() + ", whose earlier versions Tidemark cannot read",
-                        "bring the objects back with the service's soft delete or versioning, and leave out the option");
-            }
-            throw new UsageError(
-                    "--repository-as-of: repository \"" + directory + "\" is a directory, which keeps no versions",
-                    "the option is for buckets; for a directory, use a snapshot of its file system");
-        }
+        List<String> buckets = EarlierRepository.buckets(context.configuration(), chosen);
         context.readAsOf(moment);
         return buckets;
     }

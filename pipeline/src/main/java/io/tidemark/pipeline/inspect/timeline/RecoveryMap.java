@@ -240,8 +240,6 @@ public record RecoveryMap(
         return lanes.stream().map(Lane::lastCommit).filter(Objects::nonNull).max(Comparator.naturalOrder());
     }
 
-
-
     /** Returns whether the repository has the history of more than one PostgreSQL cluster, for example after pg_upgrade. */
     public boolean hasManySystems() {
         return lanes.stream().map(Lane::system).distinct().count() > 1;

@@ -26,8 +26,6 @@ public record RestoreMarker(BackupLabel label, String directory, Instant started
     public static final String NAME = "tidemark.restore";
     private static final int MAX_BYTES = 64 << 10;
 
-
-
     public byte[] write() {
         JsonObject json = new JsonObject();
         json.addProperty("what", "a restore is not finished here: run it again, or empty the directory");

@@ -110,8 +110,6 @@ public final class SafeDirectory {
             });
         }
 
-
-
         /** Sets mode and time. Nothing is durable before {@link SafeDirectory#sync(FilePath)}. */
         void settle(FileMode mode, Instant modified) throws IOException {
             gate.through(() -> {
