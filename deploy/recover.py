@@ -500,8 +500,9 @@ def read_facts(sealed):
         raise Refused(INTEGRITY, f"{sealed.name} has no metadata where its footer says")
     what = f"the metadata of {sealed.name}"
     facts = strict_json(frame[8:], what)
-    if field(facts, "format", int, what) != 1:
-        raise Refused(INTEGRITY, f"{sealed.name} has format {facts['format']}, this program knows 1")
+    last = 2 if facts.get("kind") == "manifest" else 1
+    if not 1 <= field(facts, "format", int, what) <= last:
+        raise Refused(INTEGRITY, f"{sealed.name} has format {facts['format']}, this program knows up to {last}")
     field(facts, "kind", str, what)
     if field(facts, "size", int, what) < 0 or not hexadecimal(field(facts, "sha256", str, what), 64):
         raise Refused(INTEGRITY, f"{what} name no size or no SHA-256")

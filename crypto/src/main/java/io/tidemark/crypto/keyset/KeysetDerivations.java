@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /**
  * Values derived from a cluster's root key for one cluster uuid: the root, by which the cluster is recognised, and the keys for
- * digests of names and of pages. Close this object to wipe the two keys. The root is not secret.
+ * digests of names and of pages. Close this object to wipe the keys. The root is not secret.
  *
  * <p>Source: docs/FORMAT.md.
  */
@@ -21,12 +21,14 @@ public final class KeysetDerivations implements AutoCloseable {
     private final byte[] root;
     private final byte[] names;
     private final byte[] pages;
+    private final byte[] pagesGmac;
     private volatile boolean closed;
 
     KeysetDerivations(byte[] rootKey, String cluster) {
         this.root = Derivation.derive(rootKey, cluster, "root", ROOT_BYTES);
         this.names = Derivation.derive(rootKey, cluster, "names", KEY_BYTES);
         this.pages = Derivation.derive(rootKey, cluster, "pages", KEY_BYTES);
+        this.pagesGmac = Derivation.derive(rootKey, cluster, "pages-gmac", PageGmac.KEY_BYTES);
     }
 
     /** Returns a copy of the root, 16 bytes. */
@@ -62,7 +64,7 @@ public final class KeysetDerivations implements AutoCloseable {
     /** Returns a new digest for pages. Each thread that reads pages needs its own. */
     public PageDigests pages() {
         requireOpen();
-        return new PageDigests(pages);
+        return new PageDigests(pages, pagesGmac);
     }
 
     @Override
@@ -70,6 +72,7 @@ public final class KeysetDerivations implements AutoCloseable {
         closed = true;
         Arrays.fill(names, (byte) 0);
         Arrays.fill(pages, (byte) 0);
+        Arrays.fill(pagesGmac, (byte) 0);
     }
 
     @Override

@@ -10,7 +10,10 @@ import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.Vectors;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class KeysetVectorsTest {
     private final SealingKeyset keyset =
@@ -37,20 +40,26 @@ class KeysetVectorsTest {
         }
     }
 
-    @Test
-    void pageEntry_ofTheVector_isEqual() {
+    @ParameterizedTest
+    @CsvSource({"HMAC, entry_hex", "GMAC, gmac_entry_hex"})
+    void pageEntry_ofTheVector_isEqual(PageDigests.Kind kind, String field) {
         byte[] page = new byte[8192];
         for (int i = 0; i < page.length; i++) {
             page[i] = (byte) (7 * i);
         }
 
-        long entry = keyset.derive(Vectors.cluster()).pages().entry(ByteBuffer.wrap(page));
+        PageDigests digests = keyset.derive(Vectors.cluster()).pages();
+        String expected =
+                Vectors.all().getAsJsonObject("page_list_entry").get(field).getAsString();
 
-        assertThat(String.format("%016x", entry))
-                .isEqualTo(Vectors.all()
-                        .getAsJsonObject("page_list_entry")
-                        .get("entry_hex")
-                        .getAsString());
+        // The entry must not depend on the pages before it, nor on the kind of buffer.
+        for (ByteBuffer same : List.of(
+                ByteBuffer.wrap(page),
+                ByteBuffer.wrap(page),
+                ByteBuffer.allocateDirect(page.length).put(page).flip())) {
+            assertThat(String.format("%016x", digests.entry(kind, same))).isEqualTo(expected);
+            assertThat(same.hasRemaining()).isFalse();
+        }
     }
 
     @Test

@@ -185,9 +185,11 @@ class SealingKeysetTest {
         ByteBuffer page = ByteBuffer.allocate(8192);
 
         assertThat(one.rootHex()).isNotEqualTo(two.rootHex());
-        assertThat(one.pages().entry(page.duplicate()))
-                .isNotEqualTo(two.pages().entry(page.duplicate()))
-                .isEqualTo(one.pages().entry(page.duplicate()));
+        for (PageDigests.Kind kind : PageDigests.Kind.values()) {
+            assertThat(one.pages().entry(kind, page.duplicate()))
+                    .isNotEqualTo(two.pages().entry(kind, page.duplicate()))
+                    .isEqualTo(one.pages().entry(kind, page.duplicate()));
+        }
         assertThat(one.newNameDigest().update(page.duplicate()).first16Hex())
                 .isNotEqualTo(two.newNameDigest().update(page.duplicate()).first16Hex());
         one.close();

@@ -33,7 +33,14 @@ final class Backups {
                 "--set",
                 "cluster.prod.connection=" + history.production().cluster().connection(server),
                 "--set",
-                "backup.archive-timeout=" + (history.isHealthy() ? "60s" : "1s"));
+                "backup.archive-timeout=" + (history.isHealthy() ? "60s" : "1s"),
+                "--set",
+                // The format changes in both directions, so that restores meet page lists of both kinds.
+                "backup.format="
+                        + (history.backups().size() % 4 == 0
+                                        && !history.layout().summaries()
+                                ? 1
+                                : 2));
         List<String> way =
                 history.oneOf(List.of(List.<String>of(), List.of("--full"), List.of("--read", "connection")));
         words.addAll(history.layout().summaries() ? List.of() : way);

@@ -106,7 +106,7 @@ public final class BackupRun implements AutoCloseable {
         BackupRace race = new BackupRace(first, system, label, parts.claim(), parts.clock());
         this.intents = new Intents(targets, system, label, node, settings, parts.clock(), parts.cpu(), race);
         this.detector = detector;
-        this.work = new ChunkWork(parts.pageDigests(), settings.level(), pageBytes);
+        this.work = new ChunkWork(parts.pageDigests(), settings.format().digests(), settings.level(), pageBytes);
         this.spill = new Spill(settings.spillDirectory(), parts.random());
         this.entries = new EntrySort(spill, settings.sortBytes());
         this.packing = new Packing(
@@ -331,7 +331,8 @@ public final class BackupRun implements AutoCloseable {
             }
             return builder.end((digest, footer, frames) -> {
                 check.requireWhole(footer);
-                Facts common = Facts.of("manifest", digest, parts.clock().instant(), settings.tool());
+                Facts common = Facts.of("manifest", digest, parts.clock().instant(), settings.tool())
+                        .ofFormat(settings.format().number());
                 for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
                     common = common.with(note.getKey(), note.getValue());
                 }

@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.backup;
 
 import io.tidemark.pipeline.backup.pack.ChunkSlot;
+import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.stage.Compress;
 import java.nio.file.Path;
 
 /**
- * Settings for speed and memory. They change nothing in the content of a backup.
+ * Settings for speed and memory. They change nothing in what a backup restores.
  *
  * @param level compression level of Zstandard, 1 to 19
  * @param chunksInFlight how many chunks are read, checked and compressed at the same time; each takes 2 MiB
@@ -14,9 +15,17 @@ import java.nio.file.Path;
  * @param sortBytes how many bytes of a manifest are sorted at a time, on the heap; ours and the server's each take that much
  * @param spillDirectory where the rest of a long manifest waits, encrypted under a key that only this process has
  * @param tool name and version of this program, stored with each object
+ * @param format of the manifest, and so of new page lists
  */
 public record BackupSettings(
-        int level, int chunksInFlight, long packBytes, int uploads, int sortBytes, Path spillDirectory, String tool) {
+        int level,
+        int chunksInFlight,
+        long packBytes,
+        int uploads,
+        int sortBytes,
+        Path spillDirectory,
+        String tool,
+        BackupFormat format) {
     /** The usual size of a pack. */
     public static final long PACK_BYTES = 64L << 20;
 
@@ -31,6 +40,18 @@ public record BackupSettings(
             throw new IllegalArgumentException("no settings for a backup: level " + level + ", " + chunksInFlight
                     + " chunks in flight, packs of " + packBytes + " bytes");
         }
+    }
+
+    /** Settings for the first format. */
+    public BackupSettings(
+            int level,
+            int chunksInFlight,
+            long packBytes,
+            int uploads,
+            int sortBytes,
+            Path spillDirectory,
+            String tool) {
+        this(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, BackupFormat.FIRST);
     }
 
     /** Settings that upload one pack at a time. */
@@ -60,6 +81,10 @@ public record BackupSettings(
                 (int) Math.min(MOST_SORT_BYTES, memoryBytes / 32),
                 spillDirectory,
                 tool);
+    }
+
+    public BackupSettings in(BackupFormat other) {
+        return new BackupSettings(level, chunksInFlight, packBytes, uploads, sortBytes, spillDirectory, tool, other);
     }
 
     /** Returns the share of a memory budget for the parts of uploads to buckets. */

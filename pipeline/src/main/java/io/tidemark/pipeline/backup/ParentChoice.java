@@ -23,7 +23,14 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
         return Mono.defer(() -> {
             IndexRoom room = new IndexRoom(
                     parts.settings().indexBytes(), parts.settings().spillDirectory(), parts.files());
-            return choose(new ParentSearch(origin, repositories(), room), now, MOST_CHOICES)
+            return choose(
+                            new ParentSearch(
+                                    origin,
+                                    repositories(),
+                                    room,
+                                    parts.settings().format()),
+                            now,
+                            MOST_CHOICES)
                     .delayUntil(found -> examined(found, room, now));
         });
     }

@@ -18,7 +18,10 @@ import java.util.OptionalLong;
  * are methods; the fields of one kind of object are read by name. Facts never contain keys, secrets or content. Immutable.
  */
 public final class Facts {
-    public static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
+
+    /** Only manifests have a format other than the first. */
+    private static final int LAST_MANIFEST_FORMAT = 2;
 
     public static final String WAL = "wal";
     public static final String HISTORY = "history";
@@ -41,7 +44,7 @@ public final class Facts {
     public static Facts of(String kind, ContentDigest digest, Instant written, String tool) {
         JsonObject json = new JsonObject();
         json.addProperty("kind", kind);
-        json.addProperty("format", FORMAT);
+        json.addProperty("format", FIRST_FORMAT);
         json.addProperty("written", UtcTime.format(written));
         json.addProperty("tool", tool);
         json.addProperty("size", digest.sizeBytes());
@@ -58,8 +61,10 @@ public final class Facts {
         try {
             JsonFields fields = JsonFields.parse("facts", ByteBuffer.wrap(json.getBytes(StandardCharsets.UTF_8)));
             long format = fields.whole("format", 0, Integer.MAX_VALUE);
-            if (format != FORMAT) {
-                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
+            int last =
+                    fields.has("kind") && fields.text("kind").equals("manifest") ? LAST_MANIFEST_FORMAT : FIRST_FORMAT;
+            if (format < FIRST_FORMAT || format > last) {
+                throw new NotInThisVersion(where + " has format " + format + ", this version knows up to " + last);
             }
             ContentDigest digest = new ContentDigest(fields.text("sha256"), fields.whole("size", 0, Long.MAX_VALUE));
             return new Facts(fields.json(), fields.text("kind"), digest);
@@ -159,5 +164,16 @@ public final class Facts {
     @Override
     public String toString() {
         return toJson();
+    }
+
+    public int format() {
+        return json.get("format").getAsInt();
+    }
+
+    /** Returns the same facts with another format number, which older versions refuse. */
+    public Facts ofFormat(int number) {
+        JsonObject copy = json.deepCopy();
+        copy.addProperty("format", number);
+        return new Facts(copy, kind, digest);
     }
 }

@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param archiveTimeout the backup fails if none of the WAL that it needs arrives in the repository for so long
  * @param reading who reads the files of a running server
  * @param changes how an incremental backup finds what has changed
+ * @param format the format number of new backups
  */
 public record BackupDefaults(
-        Checkpoint checkpoint, @Nullable Long maxRateBytes, Duration archiveTimeout, Reading reading, Changes changes) {
+        Checkpoint checkpoint,
+        @Nullable Long maxRateBytes,
+        Duration archiveTimeout,
+        Reading reading,
+        Changes changes,
+        int format) {
     /** How an incremental backup finds the pages that have changed. */
     public enum Changes {
         COMPARE,

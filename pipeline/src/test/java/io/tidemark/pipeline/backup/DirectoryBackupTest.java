@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStream;
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
@@ -203,7 +204,8 @@ final class DirectoryBackupTest {
         assertThat(pages.size()).isEqualTo(200);
         for (int page = 0; page < 200; page++) {
             assertThat(pages.get(page))
-                    .isEqualTo(shelf.pageDigests().entry(ByteBuffer.wrap(onDisk, page * 8192, 8192)));
+                    .isEqualTo(shelf.pageDigests()
+                            .entry(PageDigests.Kind.HMAC, ByteBuffer.wrap(onDisk, page * 8192, 8192)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.Layout;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -81,7 +83,22 @@ final class SummarizedBackupTest {
     }
 
     @Test
-    void onlyNamedPagesAndTheFirstChunk_areRead_throughSeveralBackups() throws IOException {
+    void afterAChangeOfTheFormat_aFileIsReadWholeOnce() throws IOException {
+        run();
+        bench.settings = bench.settings.in(BackupFormat.SECOND);
+        bench.cluster.relation(TABLE, 0, PAGES);
+        summarize(new MadeSummary().main(RELATION, NO_LIMIT, 200));
+        assertAsOnDisk(run(), TABLE);
+
+        bench.cluster.damage(TABLE, 300);
+        summarize(new MadeSummary().main(RELATION, NO_LIMIT, 200));
+        assertThat(summaries(run()).skippedBytes()).isPositive();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyNamedPagesAndTheFirstChunk_areRead_throughSeveralBackups(BackupFormat format) throws IOException {
+        bench.settings = bench.settings.in(format);
         byte[] expected = content(run(), TABLE);
         for (int round = 0; round < 3; round++) {
             int[] named = {130 + round, 255, 256, 511 - round};
@@ -111,7 +128,8 @@ final class SummarizedBackupTest {
                     .pages());
             for (int page = 0; page < PAGES; page++) {
                 assertThat(digests.get(page))
-                        .isEqualTo(shelf.pageDigests().entry(ByteBuffer.wrap(expected, page * PAGE, PAGE)));
+                        .isEqualTo(shelf.pageDigests()
+                                .entry(format.digests(), ByteBuffer.wrap(expected, page * PAGE, PAGE)));
             }
         }
     }

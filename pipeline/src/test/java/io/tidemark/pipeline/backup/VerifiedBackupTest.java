@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
@@ -178,7 +180,19 @@ final class VerifiedBackupTest {
 
     /** The second repository gets page digests under the first one's key, so every byte is authentic and no digest is right. */
     @Test
-    void pagesThatDoNotHaveTheirDigests_areCorrupt() {
+    void chunkThatBackupsOfBothFormatsNeed_isComparedWithBothPageLists() {
+        bench.run();
+        bench.settings = bench.settings.in(BackupFormat.SECOND);
+        bench.run();
+
+        assertThat(damage(verify(shelf, store, Share.WHOLE, VerifyRequest.Digests.ALL)))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void pagesThatDoNotHaveTheirDigests_areCorrupt(BackupFormat format) {
+        bench.settings = bench.settings.in(format);
         MemoryStore other = new MemoryStore();
         Shelf second = bench.shelf("second", other, Requirement.REQUIRED);
         BackupLabel label = bench.run().header().label();

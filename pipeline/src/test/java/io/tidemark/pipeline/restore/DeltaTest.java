@@ -141,13 +141,14 @@ final class DeltaTest {
         PageDigests digests = repository.keyring().derivations().pages();
         long[] list = new long[5];
         for (int i = 0; i < list.length; i++) {
-            list[i] = digests.entry(ByteBuffer.wrap(pages, i * PAGE, PAGE));
+            list[i] = digests.entry(PageDigests.Kind.HMAC, ByteBuffer.wrap(pages, i * PAGE, PAGE));
         }
         store(backup().with(one -> one.file(
                 "base/5/7",
                 pages.length,
                 Layout.inOrder(
-                        List.of(new LayoutChunk.Stored(one.chunk(new byte[100], pages.length))), PageList.of(list)))));
+                        List.of(new LayoutChunk.Stored(one.chunk(new byte[100], pages.length))),
+                        PageList.of(PageDigests.Kind.HMAC, list)))));
         Files.write(target.resolve("base/5/7"), pages);
 
         Running.run(plan());

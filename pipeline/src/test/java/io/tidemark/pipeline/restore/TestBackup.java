@@ -111,10 +111,10 @@ public final class TestBackup {
             int from = (i + shift) % count;
             System.arraycopy(pages, from * page, i % 2 == 0 ? even : odd, (count - 1 - i) * page, page);
             map.add(new PageRun(i, 1, i % 2, count - 1L - i));
-            list[i] = digests.entry(ByteBuffer.wrap(pages, i * page, page));
+            list[i] = digests.entry(PageDigests.Kind.HMAC, ByteBuffer.wrap(pages, i * page, page));
         }
         List<LayoutChunk> chunks = List.of(new LayoutChunk.Stored(chunk(even)), new LayoutChunk.Stored(chunk(odd)));
-        return file(path, pages.length, new Layout(chunks, map, PageList.of(list), List.of()));
+        return file(path, pages.length, new Layout(chunks, map, PageList.of(PageDigests.Kind.HMAC, list), List.of()));
     }
 
     TestBackup zeros(String path, long length) {

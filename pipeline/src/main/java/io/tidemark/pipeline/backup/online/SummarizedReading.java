@@ -186,7 +186,10 @@ public final class SummarizedReading {
         int pages = length / pageBytes;
         return file.firstJudged()
                 .then(file.earlier(run.earlier()::file))
-                .filter(known -> file.isCertainly(stored))
+
+                // A page list has one kind of digests, so a file is read whole once after a change of the format.
+                .filter(known -> file.isCertainly(stored)
+                        && known.kind() == parts.settings().format().digests())
                 .mapNotNull(known ->
                         known.patch(firstPage, pages, named.among(relation.locator(), file.block(firstPage), pages)))
                 .doOnNext(

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
  */
 public final class ChunkWork implements AutoCloseable {
     private final Supplier<PageDigests> newDigests;
+    private final PageDigests.Kind kind;
     private final int level;
     private final int pageBytes;
     private final ConcurrentLinkedQueue<Tools> idle = new ConcurrentLinkedQueue<>();
@@ -34,11 +35,13 @@ public final class ChunkWork implements AutoCloseable {
 
     /**
      * @param newDigests makes page digests; called once a thread
+     * @param kind of the page lists that are made
      * @param level compression level of Zstandard
      * @param pageBytes the cluster's block size
      */
-    public ChunkWork(Supplier<PageDigests> newDigests, int level, int pageBytes) {
+    public ChunkWork(Supplier<PageDigests> newDigests, PageDigests.Kind kind, int level, int pageBytes) {
         this.newDigests = newDigests;
+        this.kind = kind;
         this.level = level;
         this.pageBytes = pageBytes;
     }
@@ -102,7 +105,7 @@ public final class ChunkWork implements AutoCloseable {
         List<FailedPage> failed =
                 plan.changed() > 0 && chunk.file().checksPages() ? failed(chunk, plain, tools) : List.of();
         long[] digests =
-                patch.digests(page -> tools.digests.entry(ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
+                patch.digests(page -> tools.digests.entry(kind, ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
         return new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
     }
 
@@ -116,7 +119,7 @@ public final class ChunkWork implements AutoCloseable {
         List<FailedPage> failed = chunk.file().checksPages() && chunk.encryption() != Encryption.CLOSED
                 ? failed(chunk, pages(chunk, tools), tools)
                 : List.of();
-        long[] digests = chunk.file().keepsPageList() ? digests(chunk, tools) : new long[0];
+        long[] digests = chunk.file().keepsPageList() ? digests(kind, chunk, tools) : new long[0];
         return new Findings(storing(chunk, known, digests, tools), bare, digests, failed);
     }
 
@@ -127,7 +130,9 @@ public final class ChunkWork implements AutoCloseable {
         if (known == KnownFile.NONE || digests.length == 0) {
             return new Storing.Whole(compressed(chunk.slot(), chunk.length(), tools));
         }
-        PagePlan plan = known.plan(chunk.firstPage(), digests);
+        // After a change of the format, the pages are compared once by the earlier kind of digests.
+        PagePlan plan =
+                known.plan(chunk.firstPage(), known.kind() == kind ? digests : digests(known.kind(), chunk, tools));
         if (plan.isAllChanged()) {
             return new Storing.Whole(compressed(chunk.slot(), chunk.length(), tools));
         }
@@ -188,11 +193,11 @@ public final class ChunkWork implements AutoCloseable {
         return tools.zstd.compressByteArray(slot.packed, 0, slot.packed.length, slot.plain(), 0, length);
     }
 
-    private long[] digests(Chunk chunk, Tools tools) {
+    private long[] digests(PageDigests.Kind wanted, Chunk chunk, Tools tools) {
         long[] digests = new long[chunk.length() / pageBytes];
         ByteBuffer pages = ByteBuffer.wrap(chunk.slot().plain());
         for (int page = 0; page < digests.length; page++) {
-            digests[page] = tools.digests.entry(pages.limit((page + 1) * pageBytes));
+            digests[page] = tools.digests.entry(wanted, pages.limit((page + 1) * pageBytes));
         }
         return digests;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.pack;
 
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.backup.online.TornPages;
 import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.source.ChunkEnd;
@@ -244,9 +245,9 @@ public final class FileProgress {
         return evidence;
     }
 
-    Layout layout() {
+    Layout layout(PageDigests.Kind kind) {
         return layout.layout(
-                keepsPageList() ? PageList.ofBytes(digestBytes()) : null,
+                keepsPageList() ? PageList.ofBytes(kind, digestBytes()) : null,
                 encryption instanceof Encryption.OfRelation ? bare : List.of());
     }
 

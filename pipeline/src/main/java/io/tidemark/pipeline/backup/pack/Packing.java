@@ -3,6 +3,7 @@ package io.tidemark.pipeline.backup.pack;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.ByteBufAllocator;
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.PagePlan;
@@ -52,6 +53,7 @@ public final class Packing implements AutoCloseable {
     private final PackBuilder packs;
     private final EntrySort entries;
     private final int pageBytes;
+    private final PageDigests.Kind digests;
     private final ConcurrentLinkedQueue<ChunkSlot> slots;
     private final ZstdCompressCtx zstd = new ZstdCompressCtx();
     /** How many bytes the files need of each pack, by its number. Packs of earlier backups are included. */
@@ -77,6 +79,7 @@ public final class Packing implements AutoCloseable {
         this.packs = new PackBuilder(label, settings.packBytes(), settings.tool(), clock, allocator, zstd);
         this.entries = entries;
         this.pageBytes = pageBytes;
+        this.digests = settings.format().digests();
         this.slots = slots;
         zstd.setLevel(settings.level()).setChecksum(true).setContentSize(true).setDictID(false);
     }
@@ -218,7 +221,7 @@ public final class Packing implements AutoCloseable {
     }
 
     private ChunkReference layout(FileProgress file) {
-        Layout layout = file.layout();
+        Layout layout = file.layout(digests);
         ChunkReference stored = file.unchanged(layout);
         if (stored == null) {
             byte[] plain = LayoutLine.write(layout);

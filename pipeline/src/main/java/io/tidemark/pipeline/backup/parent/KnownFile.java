@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
@@ -38,8 +39,13 @@ public final class KnownFile {
         this.layout = layout;
         this.pageBytes = pageBytes;
         PageList known = layout.pages();
-        this.pages = known == null ? PageList.of() : known;
+        this.pages = known == null ? PageList.EMPTY : known;
         this.map = layout.map().isEmpty() ? inOrder(layout.chunks(), pageBytes) : layout.map();
+    }
+
+    /** Returns the kind of digests that {@link #plan} compares, and that {@link #patch} takes over. */
+    public PageDigests.Kind kind() {
+        return pages.kind();
     }
 
     /** Returns where the layout is stored if it is equal to this one, which then need not be stored again. Otherwise null. */

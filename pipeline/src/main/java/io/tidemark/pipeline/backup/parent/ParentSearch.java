@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
@@ -38,10 +39,12 @@ public final class ParentSearch {
     private final List<SealedObjects> repositories;
     private final SealedObjects first;
     private final IndexRoom room;
+    private final BackupFormat format;
 
     /** @param repositories those that the new backup goes to; only the first one is read */
-    public ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room) {
+    public ParentSearch(BackedUpCluster origin, List<SealedObjects> repositories, IndexRoom room, BackupFormat format) {
         this.room = room;
+        this.format = format;
         this.origin = origin;
         this.repositories = List.copyOf(repositories);
         this.first = repositories.get(0);
@@ -125,8 +128,18 @@ public final class ParentSearch {
         return history(header.timeline())
                 .flatMap(earlier -> origin.refusal(header, own, earlier)
                         .map(why -> Mono.just(refused(header, why)))
-                        .orElseGet(() -> read(header)))
+                        .orElseGet(() -> readIfOfFormat(header)))
                 .onErrorResume(TidemarkException.class, why -> Mono.just(refused(header, text(why))));
+    }
+
+    /** A backup takes over the layouts of its parent, so the parent must not have a later format. */
+    private Mono<EarlierPages> readIfOfFormat(Header header) {
+        return first.facts(ObjectNames.manifest(origin.system(), header.label()))
+                .flatMap(facts -> facts.format() > format.number()
+                        ? Mono.just(refused(
+                                header,
+                                "it has format " + facts.format() + ", and backup.format is " + format.number()))
+                        : read(header));
     }
 
     private static EarlierPages refused(Header header, String why) {

@@ -4,6 +4,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import io.tidemark.crypto.JsonTree;
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.JsonLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads a {@link Layout} as one line of JSON: {@code {"chunks":[…],"map":[…],"pages":"…","zeros":[…]}}. Fields
- * without content are left out. Each row of {@code map} and {@code zeros} contains the differences to the row before.
+ * Writes and reads a {@link Layout} as one line of JSON: {@code {"chunks":[…],"map":[…],"pages":"…","zeros":[…]}}. A page list that is made with GMAC is named {@code gmac}.
+ * Fields without content are left out. Each row of {@code map} and {@code zeros} contains the differences to the row before.
  *
  * <p>A layout can have millions of numbers. So this class reads them one by one, without a tree of JSON values.
  */
@@ -36,7 +37,8 @@ public final class LayoutLine {
             }
             PageList pages = layout.pages();
             if (pages != null) {
-                out.name("pages").value(pages.base64());
+                out.name(pages.kind() == PageDigests.Kind.GMAC ? "gmac" : "pages")
+                        .value(pages.base64());
             }
             if (!layout.zeros().isEmpty()) {
                 out.name("zeros");
@@ -104,7 +106,8 @@ public final class LayoutLine {
             switch (name) {
                 case "chunks" -> chunks = once(name, chunks, chunks(in));
                 case "map" -> map = once(name, map, map(in));
-                case "pages" -> pages = once(name, pages, PageList.ofBase64(in.nextString()));
+                case "pages" -> pages = once(name, pages, PageList.ofBase64(PageDigests.Kind.HMAC, in.nextString()));
+                case "gmac" -> pages = once("pages", pages, PageList.ofBase64(PageDigests.Kind.GMAC, in.nextString()));
                 case "zeros" -> zeros = once(name, zeros, zeros(in));
                 default -> throw new IllegalArgumentException("unknown field '" + name + "'");
             }

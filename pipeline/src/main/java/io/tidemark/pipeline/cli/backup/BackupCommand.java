@@ -220,7 +220,8 @@ public final class BackupCommand implements Verb {
                 rate,
                 configured.archiveTimeout(),
                 read == null ? configured.reading() : option("--read", Settings.BACKUP_READ, read),
-                configured.changes());
+                configured.changes(),
+                configured.format());
         return BackupOperation.request(asked, timeline == null ? null : timeline(timeline));
     }
 

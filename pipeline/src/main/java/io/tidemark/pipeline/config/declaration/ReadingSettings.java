@@ -4,7 +4,7 @@ import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import java.util.List;
 
-/** The settings that say how a backup reads a running server. */
+/** The settings that say how a backup reads a server, and finds what has changed. */
 final class ReadingSettings {
     static final Setting<BackupDefaults.Reading> READ = new Setting<>(
             "backup.read",
@@ -30,6 +30,15 @@ final class ReadingSettings {
                     + " `summaries`: it reads only the blocks that the server's WAL summaries name. That needs PostgreSQL 17 or later with summarize_wal, and a backup"
                     + " that reads the server's files. In any doubt the backup compares, and says why.",
             "summaries");
+
+    static final Setting<Integer> FORMAT = new Setting<>(
+            "backup.format",
+            new WholeNumber(1, 2, null),
+            "1",
+            Disclosure.OPEN,
+            "The format of new backups. `2` compares pages by a faster MAC, and saves much processor time. Versions of Tidemark that do not know"
+                    + " this setting refuse such backups, so update all hosts of the cluster first.",
+            "2");
 
     private ReadingSettings() {}
 }

@@ -266,6 +266,7 @@ public final class Settings {
 
     public static final Setting<BackupDefaults.Reading> BACKUP_READ = ReadingSettings.READ;
     public static final Setting<BackupDefaults.Changes> BACKUP_CHANGES = ReadingSettings.CHANGES;
+    public static final Setting<Integer> BACKUP_FORMAT = ReadingSettings.FORMAT;
 
     public static final Setting<Long> RESTORE_RANGE_SIZE = new Setting<>(
             "restore.range-size",
@@ -315,6 +316,7 @@ public final class Settings {
             BACKUP_ARCHIVE_TIMEOUT,
             BACKUP_READ,
             BACKUP_CHANGES,
+            BACKUP_FORMAT,
             RESTORE_RANGE_SIZE,
             RESTORE_PARALLEL));
 

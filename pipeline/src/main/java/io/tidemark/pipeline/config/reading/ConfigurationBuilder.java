@@ -83,7 +83,8 @@ final class ConfigurationBuilder {
                         values.orNull(Settings.BACKUP_MAX_RATE),
                         values.required(Settings.BACKUP_ARCHIVE_TIMEOUT),
                         values.required(Settings.BACKUP_READ),
-                        values.required(Settings.BACKUP_CHANGES)),
+                        values.required(Settings.BACKUP_CHANGES),
+                        values.required(Settings.BACKUP_FORMAT)),
                 new RestoreSettings(
                         values.required(Settings.RESTORE_RANGE_SIZE), values.required(Settings.RESTORE_PARALLEL)),
                 new Limits(

@@ -25,6 +25,7 @@ import io.tidemark.pipeline.catalog.SmallDocuments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
+import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -257,7 +258,7 @@ public final class BackupOperation {
                             .with("workers", workers)
                             .with("busy", settings.chunksInFlight()));
         }
-        return settings;
+        return settings.in(BackupFormat.of(configuration.backup().format()));
     }
 
     private Finished finished(BackupResult result) {

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -52,9 +53,10 @@ import reactor.util.retry.Retry;
  */
 final class NeededChunks implements AutoCloseable {
     private static final int BUFFER_BYTES = 8 << 20;
-    private static final int NOTE_BYTES = 36;
+    private static final int NOTE_BYTES = 40;
     private static final int NOTES_IN_BLOCK = 1024;
     private static final int LAYOUTS_AT_ONCE = 4;
+    private static final List<PageDigests.Kind> KINDS = List.of(PageDigests.Kind.values());
 
     private final SealedObjects objects;
     private final SystemIdentifier system;
@@ -99,7 +101,7 @@ final class NeededChunks implements AutoCloseable {
      * @param pages 0 if the backup has no digests for this part of the file
      * @param digest see {@link #digest}
      */
-    record Claim(ChunkReference chunk, int firstPage, int pages, long digest) {
+    record Claim(ChunkReference chunk, int firstPage, int pages, PageDigests.Kind kind, long digest) {
         /** Joins the digests of consecutive pages. They are random, so a simple sum is enough. */
         static long digest(int first, int count, IntToLongFunction pages) {
             long sum = 0;
@@ -249,6 +251,7 @@ final class NeededChunks implements AutoCloseable {
                     put(block, ((LayoutChunk.Stored) extent.chunk()).reference())
                             .putInt((int) (extent.offsetInChunk() / page))
                             .putInt(pages)
+                            .putInt(digests == null ? 0 : KINDS.indexOf(digests.kind()))
                             .putLong(
                                     digests == null
                                             ? 0
@@ -266,7 +269,12 @@ final class NeededChunks implements AutoCloseable {
         notes.read(needed.claims, block -> {
             while (block.hasRemaining()) {
                 claims.computeIfAbsent(
-                                new Claim(chunk(needed, block), block.getInt(), block.getInt(), block.getLong()),
+                                new Claim(
+                                        chunk(needed, block),
+                                        block.getInt(),
+                                        block.getInt(),
+                                        KINDS.get(block.getInt()),
+                                        block.getLong()),
                                 any -> new BitSet())
                         .or(sets.get(block.getInt()));
             }

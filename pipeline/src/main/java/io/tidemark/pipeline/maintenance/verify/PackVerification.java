@@ -21,6 +21,7 @@ import io.tidemark.sinks.ByteRange;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.BitSet;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -133,13 +134,23 @@ final class PackVerification {
         });
     }
 
+    /** The pages of one chunk that are claimed with one kind of digests, and their digests. */
+    private static final class ClaimedPages {
+        private final BitSet claimed = new BitSet();
+        private final long[] digests;
+
+        ClaimedPages(int most) {
+            digests = new long[most];
+        }
+    }
+
     /** Computes the digests of the pages about which a backup makes a claim. */
     private final class Comparison implements Expand.FrameWatcher {
         private final PageDigests digest = digests.get();
         private final ByteBuffer page = ByteBuffer.allocate(needs.pageBytes(needed.backups));
-        private final long[] pages = new long[ChunkReference.MAX_CHUNK_BYTES / page.capacity()];
+        private final Map<PageDigests.Kind, ClaimedPages> byKind = new EnumMap<>(PageDigests.Kind.class);
         private List<Claim> open = List.of();
-        private final BitSet claimed = new BitSet();
+
         private long length;
 
         /** How many needed chunks were found. */
@@ -148,8 +159,10 @@ final class PackVerification {
         @Override
         public void begin(long offset) {
             open = byOffset.getOrDefault(offset, List.of());
-            claimed.clear();
-            open.forEach(claim -> claimed.set(claim.firstPage(), claim.firstPage() + claim.pages()));
+            byKind.clear();
+            open.forEach(claim -> byKind.computeIfAbsent(claim.kind(), kind -> new ClaimedPages(mostPages()))
+                    .claimed
+                    .set(claim.firstPage(), claim.firstPage() + claim.pages()));
             length = 0;
             page.clear();
         }
@@ -163,15 +176,36 @@ final class PackVerification {
                 long number = length / page.capacity();
                 length += part;
                 boolean isWhole = part == page.capacity();
-                if (number < pages.length
-                        && claimed.get((int) number)
+                if (number < mostPages()
+                        && isClaimed((int) number)
                         && (isWhole || !page.put(bytes).hasRemaining())) {
-                    pages[(int) number] = digest.entry(isWhole ? bytes : page.flip());
+                    compute((int) number, isWhole ? bytes : page.flip());
                 }
                 if (length % page.capacity() == 0) {
                     page.clear();
                 }
             }
+        }
+
+        private int mostPages() {
+            return ChunkReference.MAX_CHUNK_BYTES / page.capacity();
+        }
+
+        private boolean isClaimed(int number) {
+            for (ClaimedPages pages : byKind.values()) {
+                if (pages.claimed.get(number)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private void compute(int number, ByteBuffer bytes) {
+            byKind.forEach((kind, pages) -> {
+                if (pages.claimed.get(number)) {
+                    pages.digests[number] = digest.entry(kind, bytes.duplicate());
+                }
+            });
         }
 
         @Override
@@ -186,6 +220,7 @@ final class PackVerification {
         }
 
         boolean holds(Claim claim, long end) {
+            long[] pages = requireNonNull(byKind.get(claim.kind())).digests;
             return claim.chunk().end() == end
                     && claim.chunk().length() == length
                     && claim.digest() == Claim.digest(claim.firstPage(), claim.pages(), number -> pages[number]);

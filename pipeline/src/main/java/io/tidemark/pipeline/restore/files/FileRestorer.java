@@ -155,7 +155,7 @@ public final class FileRestorer {
      */
     private record Parts(List<Part> list, PageList pages, List<PageSpan> zeros, PageList known) {}
 
-    private static final PageList NOT_COMPARED = PageList.of();
+    private static final PageList NOT_COMPARED = PageList.EMPTY;
 
     private Mono<Parts> parts(StoredFile file) {
         ChunkReference layout = file.layout();
@@ -368,7 +368,7 @@ public final class FileRestorer {
             for (long done = 0; done + blockSize <= extent.length(); done += blockSize) {
                 long page = (extent.offset() + done) / blockSize;
                 ByteBuffer plain = bytes.slice(Math.toIntExact(extent.offsetInChunk() + done), blockSize);
-                if (page < pages.size() && digests.entry(plain) != pages.get((int) page)) {
+                if (page < pages.size() && digests.entry(pages.kind(), plain) != pages.get((int) page)) {
                     throw new IntegrityFailed("page " + page + " of '" + file.path()
                             + "' is not the one that was backed up: its digest differs from the page list");
                 }

@@ -70,7 +70,7 @@ final class PresentPages {
         PageDigests made = digests.get();
         BitSet equal = new BitSet();
         for (int i = 0; (i + 1) * blockSize <= bytes.limit(); i++) {
-            if (made.entry(bytes.slice(i * blockSize, blockSize)) == pages.get(first + i)) {
+            if (made.entry(pages.kind(), bytes.slice(i * blockSize, blockSize)) == pages.get(first + i)) {
                 equal.set(first + i);
             }
         }
@@ -91,7 +91,8 @@ final class PresentPages {
         for (int i = 0; (i + 1) * blockSize <= bytes.limit(); i++) {
             long wanted = pages.get(first + i);
             bytes.get(i * blockSize, page);
-            FileChange.Found found = comparison.compare(page, (long) first + i, plain -> made.entry(plain) == wanted);
+            FileChange.Found found =
+                    comparison.compare(page, (long) first + i, plain -> made.entry(pages.kind(), plain) == wanted);
             equal.set(first + i, found != FileChange.Found.WRONG);
             if (found == FileChange.Found.ENCRYPTED_AGAIN) {
                 bytes.put(i * blockSize, page);

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.backup.parent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.backup.parent.PagePlan.Changed;
 import io.tidemark.pipeline.backup.parent.PagePlan.Kept;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
@@ -33,7 +34,7 @@ final class KnownFileTest {
     private static KnownFile known(List<LayoutChunk> chunks, List<PageRun> map) {
         return new KnownFile(
                 new ChunkReference(1, 9000, 100, 200),
-                new Layout(chunks, map, PageList.of(digests(0, 200)), List.of()),
+                new Layout(chunks, map, PageList.of(PageDigests.Kind.HMAC, digests(0, 200)), List.of()),
                 PAGE,
                 Set.of());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk.Stored;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk.Zeros;
@@ -26,7 +27,7 @@ final class LayoutTest {
                         new PageRun(1, 1, 2, 0),
                         new PageRun(2, 2, 0, 2),
                         new PageRun(4, 2, 1, 0)),
-                PageList.of(1, 2, 3, 4, 5, -1),
+                PageList.of(PageDigests.Kind.HMAC, 1, 2, 3, 4, 5, -1),
                 List.of(new PageSpan(1, 1), new PageSpan(4, 2)));
 
         assertThat(text(layout))
@@ -52,7 +53,7 @@ final class LayoutTest {
         Layout layout = new Layout(
                 List.of(stored(1, 0, 3 * PAGE), stored(2, 0, PAGE), stored(2, 100, 7)),
                 List.of(new PageRun(0, 1, 0, 0), new PageRun(1, 1, 1, 0), new PageRun(2, 1, 0, 2)),
-                PageList.of(1, 2, 3),
+                PageList.of(PageDigests.Kind.HMAC, 1, 2, 3),
                 List.of());
 
         assertThat(layout.extents(3 * PAGE + 7, PAGE))
@@ -65,7 +66,7 @@ final class LayoutTest {
 
     @Test
     void extents_ofAnotherSize_areRefused() {
-        Layout layout = Layout.inOrder(List.of(stored(1, 0, PAGE)), PageList.of(1));
+        Layout layout = Layout.inOrder(List.of(stored(1, 0, PAGE)), PageList.of(PageDigests.Kind.HMAC, 1));
 
         assertThatThrownBy(() -> layout.extents(PAGE + 1, PAGE)).hasMessageContaining("8192");
         assertThatThrownBy(() -> layout.extents(2 * PAGE, PAGE)).hasMessageContaining("1 pages");
