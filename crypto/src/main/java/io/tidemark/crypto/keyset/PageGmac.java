@@ -33,6 +33,7 @@ final class PageGmac {
     private int turn;
 
     /** @param keys lent; the key of GHASH, then that of the AES block */
+    @SuppressWarnings("InsecureCryptoUsage") // one block of AES is the construction, not a mode for data
     PageGmac(byte[] keys) {
         hashKey = new SecretKeySpec(keys, 0, KEY_BYTES / 2, "AES");
         try {

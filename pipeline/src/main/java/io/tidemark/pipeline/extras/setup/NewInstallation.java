@@ -85,6 +85,8 @@ public final class NewInstallation {
         if (repository.name().equals("s3")) {
             takeCredentials(environment);
         }
+        // A new repository has no hosts with an older Tidemark.
+        set("backup.format", "2");
         set("keys.provider.box.file", repositoryKey().toString());
         set("keys.recipients.0.provider", "box");
         set("keys.recipients.1.recovery", publicRecoveryKey().toString());
