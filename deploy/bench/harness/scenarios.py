@@ -267,6 +267,16 @@ class Backup(Scenario):
         for tool in self.participants:
             tool.prepare(self.inputs.server.sockets)
 
+    def take_all(self) -> None:
+        """Starts the server, and gives each participant a full backup. From then on all of them archive the same WAL."""
+        self.start()
+        self.inputs.server.archive_with("exit 0")
+        for tool in self.participants:
+            tool.reset()
+        self.inputs.server.archive_with(" && ".join(f"({tool.archive_command()})" for tool in self.participants))
+        for tool in self.participants:
+            command(["sh", "-c", tool.backup()], env=tool.environment, cwd=self.inputs.directory)
+
     def before(self, tool, number):
         server = self.inputs.server
         server.archive_with("exit 0")
@@ -360,6 +370,7 @@ class BackupStopped(Scenario):
 class Restore(Scenario):
     """Restores a full backup into an empty directory. A server is started on the last restore of each participant, and must answer."""
 
+    ROWS = "SELECT (SELECT count(*) FROM pgbench_accounts), (SELECT count(*) FROM reading)"
     name = "restore"
     unit = ("s", 1)
 
@@ -405,7 +416,7 @@ class Restore(Scenario):
             server.stop(self.target)
 
     def _rows(self):
-        return self.inputs.server.sql("SELECT (SELECT count(*) FROM pgbench_accounts), (SELECT count(*) FROM reading)")
+        return self.inputs.server.sql(self.ROWS)
 
     def _wait_until_up(self):
         for _ in range(600):

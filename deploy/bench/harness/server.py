@@ -155,6 +155,7 @@ class Inputs:
         self.directory = os.path.join(work, f"inputs-{segment_mib}" + ("-pg_tde" if encrypted else ""))
         self.data = os.path.join(self.directory, "data")
         self.skeleton = os.path.join(self.directory, "skeleton")
+        self.readings = os.path.join(self.directory, "readings.sql")
         self.wal = os.path.join(self.skeleton, "pg_wal")
         # pgBackRest requires that archive_command contains its name
         self.server = Server(binaries, clients, self.data, os.path.join(self.directory, "tidemark-or-pgbackrest"))
@@ -194,11 +195,10 @@ class Inputs:
             kept = os.path.join(self.directory, "segments")
             os.makedirs(kept)
             server.archive_with(f'exec cp "$1" "{kept}"')
-            readings = os.path.join(self.directory, "readings.sql")
-            with open(readings, "w", encoding="utf-8") as file:
+            with open(self.readings, "w", encoding="utf-8") as file:
                 file.write(READINGS.format(rows=self.wanted["rows"]))
             while len(os.listdir(kept)) < self.wanted["segments"]:
-                server.pgbench("-n", "-c", "4", "-j", "1", "-T", "10", "-b", "tpcb-like", "-f", readings)
+                server.pgbench("-n", "-c", "4", "-j", "1", "-T", "10", "-b", "tpcb-like", "-f", self.readings)
             server.archive_with("exit 0")
             server.sql("CHECKPOINT")
         finally:

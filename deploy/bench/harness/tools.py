@@ -16,8 +16,10 @@ from harness.server import PORT, USER, command
 class Tool:
     """One participant. `home` holds its configuration, keys, repository and log; `data` is the cluster's data directory."""
 
-    # The level of Zstandard, and whether pg_tde encrypts the tables. The benchmark sets both once, for all participants.
+    # The level of Zstandard, Tidemark's backup.format, and whether pg_tde encrypts the tables. The benchmark sets them once, for all
+    # participants.
     level = 1
+    backup_format = 2
     encrypted = False
 
     def __init__(self, name, home, program, data, environment):
@@ -71,6 +73,10 @@ class Tool:
         """Returns the command that takes a full backup."""
         raise NotImplementedError
 
+    def restore(self, target: str) -> str:
+        """Returns the command that restores the latest backup into a directory."""
+        raise NotImplementedError
+
     def verify(self) -> str:
         """Returns the command that reads the whole repository back."""
         raise NotImplementedError
@@ -86,7 +92,7 @@ class Tool:
 
 
 class Tidemark(Tool):
-    """With its defaults, but for the level and a checkpoint as fast as pgBackRest's."""
+    """With its defaults, but for the level, the format that `setup` chooses, and a checkpoint as fast as pgBackRest's."""
 
     def __init__(self, name, home, program, data, environment):
         super().__init__(name, home, program, data, environment)
@@ -101,7 +107,8 @@ class Tidemark(Tool):
         lines += ["repository:", *self._place()]
         lines += ["keys:", f'  memory: "{self.home}"', "  provider:", f'    box: {{ file: "{self.home}/box.key" }}']
         lines += ["  recipients:", "    - { provider: box }"]
-        lines += [f"compression: {{ level: {self.level} }}", "backup: { checkpoint: fast }"]
+        lines += [f"compression: {{ level: {self.level} }}", "backup:", "  checkpoint: fast"]
+        lines += [f"  format: {self.backup_format}"] if self.backup_format > 1 else []  # older builds do not know the setting
         with open(self.configuration, "w", encoding="utf-8") as file:
             file.write("\n".join(lines) + "\n")
         self.sockets = sockets

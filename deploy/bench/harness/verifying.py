@@ -1,7 +1,6 @@
 """The scenario that reads a repository back."""
 
 from .scenarios import Backup, Scenario
-from .server import command
 from .tools import Tool
 
 
@@ -15,13 +14,7 @@ class Verify(Scenario):
         backup = Backup(self.inputs, self.participants)
         server = self.inputs.server
         try:
-            backup.start()
-            server.archive_with("exit 0")
-            for tool in self.participants:
-                tool.reset()
-            server.archive_with(" && ".join(f"({tool.archive_command()})" for tool in self.participants))
-            for tool in self.participants:
-                command(["sh", "-c", tool.backup()], env=tool.environment, cwd=self.inputs.directory)
+            backup.take_all()
             server.sql("UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid % 5 = 0")
             server.sql("SELECT pg_switch_wal()")
             server.archived()
