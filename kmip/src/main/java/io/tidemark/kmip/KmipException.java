@@ -13,7 +13,7 @@ public abstract sealed class KmipException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int MOST_SERVER_WORDS = 256;
     private static final int NO_REASON = -1;
-    private static final String DOUBT = "; whether the server has done it is not known";
+    private static final String DOUBT = "; it is not known whether the server carried it out";
 
     private final transient Attempt attempt;
     private final String found;

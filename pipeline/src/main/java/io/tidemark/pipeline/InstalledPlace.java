@@ -20,7 +20,7 @@ final class InstalledPlace {
     static Installation ofThisProcess() {
         String said = System.getProperty("tidemark.launcher", "");
         if (said.isEmpty()) {
-            throw new UsageError("this command needs to know its launcher: start it by bin/tidemark");
+            throw new UsageError("this command needs to know its launcher: start it with bin/tidemark");
         }
         Path launcher = Path.of(said);
         List<Path> libraries = Stream.of("../../lib", "../../../pipeline/target/tidemark/lib")

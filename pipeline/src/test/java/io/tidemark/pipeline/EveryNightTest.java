@@ -105,7 +105,7 @@ final class EveryNightTest {
         assertThat(ended.code()).isEqualTo(4);
         assertThat(ended.out()).isEmpty();
         assertThat(ended.err())
-                .contains("BAD BLOCKS    base/5/16432: 3", "is stored, but 1 blocks in 1 files are damaged");
+                .contains("BAD BLOCKS    base/5/16432: 3", "is stored, but 1 block in 1 file is damaged");
     }
 
     /** A running backup holds this lock. The operating system releases it if the backup is killed. */

@@ -50,7 +50,7 @@ final class KeysRecipientsTest {
                 .contains(
                         "configured key file of provider \"other\": CANNOT decrypt it: `tidemark keys recipients --apply`");
         assertThat(run(0, with(added, "keys", "recipients", "--apply")))
-                .contains("generation 2 made with the same 1 keys", "recipient key file \"other\"");
+                .contains("generation 2 made with the same 1 key,", "recipient key file \"other\"");
         assertThat(run(0, with(added, "keys", "recipients", "--apply", "--json")))
                 .contains("\"outcome\":\"unchanged\"");
 

@@ -7,7 +7,7 @@ public record ByteRange(long offset, long length) {
 
     public ByteRange {
         if (offset < 0 || length < 0 || offset > Long.MAX_VALUE - length) {
-            throw new IllegalArgumentException("no range: offset " + offset + ", length " + length);
+            throw new IllegalArgumentException("invalid range: offset " + offset + ", length " + length);
         }
     }
 

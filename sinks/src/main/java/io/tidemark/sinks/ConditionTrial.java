@@ -130,7 +130,8 @@ public final class ConditionTrial {
             }
         }
         return new StoreUnsuitable(
-                store.location() + " keeps nothing: of " + kind.writers + " writers of one name none has created it",
+                store.location() + " stores nothing: none of " + kind.writers
+                        + " concurrent writers created the object",
                 missing);
     }
 

@@ -14,7 +14,7 @@ public record StoreCapabilities(Durability durability, int concurrency, long lar
 
     public StoreCapabilities {
         if (concurrency < 1 || largestObjectBytes < 1 || retention.isNegative()) {
-            throw new IllegalArgumentException("no capabilities: concurrency " + concurrency + ", largest object "
+            throw new IllegalArgumentException("invalid capabilities: concurrency " + concurrency + ", largest object "
                     + largestObjectBytes + ", retention " + retention);
         }
     }

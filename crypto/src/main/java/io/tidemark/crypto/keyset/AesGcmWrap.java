@@ -29,7 +29,7 @@ final class AesGcmWrap {
             cipher.doFinal(secret, 0, secret.length, wrapped, IV_BYTES);
             return wrapped;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM", e);
+            throw new IllegalStateException("this Java runtime has no AES-GCM", e);
         } finally {
             Arrays.fill(secret, (byte) 0);
         }
@@ -53,7 +53,7 @@ final class AesGcmWrap {
         } catch (AEADBadTagException e) {
             throw wrongKey.apply(e);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM", e);
+            throw new IllegalStateException("this Java runtime has no AES-GCM", e);
         }
     }
 }

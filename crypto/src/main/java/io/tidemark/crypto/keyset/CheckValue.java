@@ -22,7 +22,7 @@ public record CheckValue(String hex) {
 
     public CheckValue {
         if (!FORM.matcher(hex).matches()) {
-            throw new IllegalArgumentException("no check value of ten lower-case hex digits: '" + hex + "'");
+            throw new IllegalArgumentException("not a check value of ten lower-case hex digits: '" + hex + "'");
         }
     }
 

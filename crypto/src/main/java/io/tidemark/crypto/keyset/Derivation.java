@@ -21,7 +21,7 @@ final class Derivation {
             return Hkdf.computeHkdf(
                     HMAC, key, new byte[0], ("tidemark:1:" + cluster + ":" + use).getBytes(UTF_8), bytes);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no HMAC-SHA-256", e);
+            throw new IllegalStateException("this Java runtime has no HMAC-SHA-256", e);
         }
     }
 
@@ -31,7 +31,7 @@ final class Derivation {
             mac.init(new SecretKeySpec(key, HMAC));
             return mac;
         } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException("this Java has no HMAC-SHA-256", e);
+            throw new IllegalStateException("this Java runtime has no HMAC-SHA-256", e);
         }
     }
 }

@@ -19,10 +19,10 @@ public record KeysetContext(String cluster, int generation, String commitment) {
 
     public KeysetContext {
         if (generation < 1 || generation > Generation.MAX_NUMBER) {
-            throw new IllegalArgumentException("no generation number: " + generation);
+            throw new IllegalArgumentException("invalid generation number: " + generation);
         }
         if (!SHA256.matcher(commitment).matches()) {
-            throw new IllegalArgumentException("no commitment of 64 lower-case hex digits");
+            throw new IllegalArgumentException("not a commitment of 64 lower-case hex digits");
         }
     }
 

@@ -23,7 +23,7 @@ public record ProviderRecipient(RecipientKind kind, String name, ProviderKey key
             case FILE, RECOVERY -> false;
         };
         if (!possible) {
-            throw new IllegalArgumentException("no provider's recipient: " + kind.word() + " with " + how.word());
+            throw new IllegalArgumentException("not a provider's recipient: " + kind.word() + " with " + how.word());
         }
         Base64Text.require(ciphertext, AesGcmWrap.OVERHEAD_BYTES);
     }

@@ -97,7 +97,7 @@ final class RecipientJson {
                 return kind;
             }
         }
-        throw new MalformedGeneration("a recipient of a kind that is not known to this version");
+        throw new MalformedGeneration("a recipient of a kind that this version does not know");
     }
 
     private static Wrapping wrapping(String word) {

@@ -168,7 +168,7 @@ final class RecoveryPem {
 
     private static void requireX25519(AlgorithmIdentifier algorithm) {
         if (!algorithm.getAlgorithm().equals(EdECObjectIdentifiers.id_X25519)) {
-            throw new MalformedKey("key is of algorithm "
+            throw new MalformedKey("key has algorithm "
                     + algorithm.getAlgorithm().getId() + ", expected X25519. HINT: openssl genpkey -algorithm X25519");
         }
     }

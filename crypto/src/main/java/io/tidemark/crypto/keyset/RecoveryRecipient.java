@@ -21,7 +21,7 @@ public record RecoveryRecipient(String name, String id, String ciphertext) imple
 
     public RecoveryRecipient {
         if (!ID.matcher(id).matches()) {
-            throw new IllegalArgumentException("no recovery key id of sixteen lower-case hex digits");
+            throw new IllegalArgumentException("not a recovery key id of sixteen lower-case hex digits");
         }
         Base64Text.require(ciphertext, HpkeWrap.OVERHEAD_BYTES);
     }

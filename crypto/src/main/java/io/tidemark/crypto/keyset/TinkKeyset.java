@@ -95,7 +95,7 @@ final class TinkKeyset {
         } catch (GeneralSecurityException | RuntimeException e) {
             // Leave out the cause: Tink's messages quote the text that it cannot parse, which holds keys.
             throw new MalformedKeyset(
-                    "no keyset in Tink's JSON form (" + e.getClass().getSimpleName() + ")");
+                    "not a keyset in Tink's JSON form (" + e.getClass().getSimpleName() + ")");
         } finally {
             Arrays.fill(plain, (byte) 0);
         }

@@ -34,6 +34,6 @@ public enum ForkNumber {
                 return fork;
             }
         }
-        throw new IllegalArgumentException("no relation fork: '" + suffix + "'");
+        throw new IllegalArgumentException("not a relation fork: '" + suffix + "'");
     }
 }

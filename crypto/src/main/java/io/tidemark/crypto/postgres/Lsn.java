@@ -24,7 +24,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
     public static Lsn parse(String text) {
         Matcher matcher = PRINTED.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("no LSN: '" + text + "', expected such as 16/B374D848");
+            throw new IllegalArgumentException("not an LSN: '" + text + "', expected a position such as 16/B374D848");
         }
         long high = Long.parseUnsignedLong(matcher.group(1), 16);
         long low = Long.parseUnsignedLong(matcher.group(2), 16);
@@ -34,7 +34,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
     /** Parses the form in object names: sixteen lower-case hex digits without a slash. */
     public static Lsn fromHex16(String text) {
         if (!SIXTEEN_HEX.matcher(text).matches()) {
-            throw new IllegalArgumentException("no LSN of sixteen lower-case hex digits: '" + text + "'");
+            throw new IllegalArgumentException("not an LSN of sixteen lower-case hex digits: '" + text + "'");
         }
         return new Lsn(Long.parseUnsignedLong(text, 16));
     }

@@ -31,7 +31,7 @@ public record RelFileLocator(long tablespace, long database, long relation) impl
 
     private static void requireOid(String what, long value, long least) {
         if (value < least || value > 0xFFFFFFFFL) {
-            throw new IllegalArgumentException("no " + what + " oid: " + value);
+            throw new IllegalArgumentException("invalid " + what + " oid: " + value);
         }
     }
 }

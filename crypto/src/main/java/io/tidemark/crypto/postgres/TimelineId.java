@@ -23,7 +23,7 @@ public record TimelineId(int value) implements Comparable<TimelineId> {
     /** @param number as in page headers, pg_control and history files, 1 to 2^32 - 1 */
     public static TimelineId of(long number) {
         if (number < 1 || number > 0xFFFFFFFFL) {
-            throw new IllegalArgumentException("no timeline: " + number);
+            throw new IllegalArgumentException("invalid timeline: " + number);
         }
         return new TimelineId((int) number);
     }
@@ -31,7 +31,7 @@ public record TimelineId(int value) implements Comparable<TimelineId> {
     /** Parses eight upper-case hex digits, as in names of WAL segments. */
     public static TimelineId parse(String text) {
         if (!EIGHT_HEX.matcher(text).matches()) {
-            throw new IllegalArgumentException("no timeline of eight upper-case hex digits: '" + text + "'");
+            throw new IllegalArgumentException("not a timeline of eight upper-case hex digits: '" + text + "'");
         }
         return new TimelineId(Integer.parseUnsignedInt(text, 16));
     }

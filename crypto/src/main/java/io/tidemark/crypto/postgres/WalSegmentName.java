@@ -19,7 +19,7 @@ public record WalSegmentName(TimelineId timeline, int log, int segment) implemen
     public static WalSegmentName parse(String text) {
         if (!NAME.matcher(text).matches()) {
             throw new IllegalArgumentException(
-                    "no WAL segment name: '" + text + "', expected 24 upper-case hex digits");
+                    "not a WAL segment name: '" + text + "', expected 24 upper-case hex digits");
         }
         return new WalSegmentName(
                 TimelineId.parse(text.substring(0, 8)),

@@ -14,7 +14,7 @@ public record WalSegmentSize(int bytes) {
     public WalSegmentSize {
         if (bytes < 1 << 20 || bytes > 1 << 30 || Integer.bitCount(bytes) != 1) {
             throw new IllegalArgumentException(
-                    "no WAL segment size: " + bytes + " bytes, expected a power of two from 1 MiB to 1 GiB");
+                    "invalid WAL segment size: " + bytes + " bytes, expected a power of two from 1 MiB to 1 GiB");
         }
     }
 

@@ -33,7 +33,7 @@ final class SegmentCipher {
         try {
             return tink.newStreamSegmentEncrypter(context.associatedData());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM or no HMAC-SHA-256", e);
+            throw new IllegalStateException("this Java runtime has no AES-GCM or no HMAC-SHA-256", e);
         }
     }
 

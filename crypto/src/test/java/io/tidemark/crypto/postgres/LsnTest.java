@@ -64,7 +64,7 @@ class LsnTest {
                 "1/0\n"
             })
     void parse_anythingElse_isRefusedAndNeverAZero(String text) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Lsn.parse(text)).withMessageContaining("no LSN");
+        assertThatIllegalArgumentException().isThrownBy(() -> Lsn.parse(text)).withMessageContaining("not an LSN");
     }
 
     @ParameterizedTest

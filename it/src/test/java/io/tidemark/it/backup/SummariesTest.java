@@ -108,7 +108,7 @@ final class SummariesTest {
         Cluster.makeStandby(standby, "summarize_wal = on");
         standby.start();
         replay(primary, standby);
-        assertThat(backup(cluster, standby)).contains("the parent backup is of node");
+        assertThat(backup(cluster, standby)).contains("the parent backup is from node");
 
         run(
                 primary,

@@ -339,7 +339,7 @@ final class CheckTest {
         assertThat(of(checked, "archive_command")).contains("archives elsewhere");
         assertThat(of(checked, "round trip"))
                 .startsWith("FAIL")
-                .contains("did not come into repository \"local\"; last archived 0000000100000000");
+                .contains("did not arrive in repository \"local\"; last archived 0000000100000000");
     }
 
     @Test

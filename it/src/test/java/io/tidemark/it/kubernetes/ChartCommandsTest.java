@@ -231,7 +231,7 @@ final class ChartCommandsTest {
         System.out.println(check.out());
         assertThat(check.out()).containsPattern("prod: (OK|WARN)");
         if (tde != null) {
-            assertThat(backup).containsPattern("[1-9][0-9]* relations decrypted");
+            assertThat(backup).containsPattern("[1-9][0-9]* relations? decrypted");
             assertThat(exec(server, "tidemark", "/opt/tidemark/bin/tidemark", "wal", "convert", "--dry-run"))
                     .containsPattern("to convert +0");
             requireRefusalWithoutKeys(

@@ -248,7 +248,7 @@ final class RehearseTest {
             }
         }
 
-        assertThat(outcome.errors()).contains("could record nothing");
+        assertThat(outcome.errors()).contains("the rehearsal could not be recorded");
         JsonObject kept = json(outcome).getAsJsonObject("kept");
         assertThat(kept.get("connect").getAsString()).startsWith("psql -h " + places().get(0));
         assertThat(places().get(0).resolve(".s.PGSQL.5432")).exists();
@@ -400,7 +400,7 @@ final class RehearseTest {
             quoteCharacter = '"',
             value = {
                 "early|--latest|recovery_target = immediate;recovery_target_action = promote|before the target",
-                "late|--immediate|recovery_target = ''|no recovery target any more"
+                "late|--immediate|recovery_target = ''|no longer had a recovery target"
             })
     void start_whoseRecoveryEndsElsewhere_fails_andStopsTheServer(
             String name, String target, String settings, String message) throws IOException {

@@ -140,7 +140,7 @@ final class ReceiveTest {
                     "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'",
                     "the receiver is synchronous");
             assertThat(check(primary))
-                    .contains("a commit has returned only after repository \"local\" had it")
+                    .contains("a commit returned only after repository \"local\" had it")
                     .doesNotContain("can fill pg_wal");
             last = ledger.write(session, 5);
         }

@@ -171,7 +171,7 @@ final class ChangedRowsTest {
                 .contains(
                         "3 rows of shop.orders were deleted",
                         "30007 rows of shop.orders were deleted",
-                        "2 transactions fit");
+                        "2 transactions match");
         assertThat(refusedCopy.resolve("PG_VERSION")).doesNotExist();
 
         assertThat(restored(

@@ -80,7 +80,7 @@ final class CurrentTls {
         return new TimedOut(
                 attempt,
                 "the files of our certificates could not be read before the deadline, and no server was asked",
-                "see whether the file system that they are on answers");
+                "check whether the file system that they are on answers");
     }
 
     /** Returns the reading that {@link #get} gave last, to any caller. */

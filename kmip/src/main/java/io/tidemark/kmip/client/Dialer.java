@@ -114,7 +114,7 @@ final class Dialer {
             return List.of(InetAddress.getAllByName(host.name()));
         } catch (UnknownHostException e) {
             throw new Unreachable(
-                    attempt(host), "the host's name is not known", "check its spelling, and whether the DNS has it", e);
+                    attempt(host), "the host's name is not known", "check its spelling and its DNS record", e);
         }
     }
 
@@ -141,7 +141,7 @@ final class Dialer {
                         }
                     });
                 })
-                .doOnDiscard(Dialed.class, nobodys -> nobodys.connection().close("nobody wants it any more"));
+                .doOnDiscard(Dialed.class, nobodys -> nobodys.connection().close("it is no longer needed"));
     }
 
     private void shakeHands(
@@ -198,12 +198,12 @@ final class Dialer {
                     target.attempt(),
                     "no connection to " + where + " within "
                             + settings.connectTimeout().toMillis() + " ms",
-                    "see whether the server is up, and whether a firewall blocks the connection");
+                    "check that the server is up, and that no firewall blocks the connection");
         }
         return new Unreachable(
                 target.attempt(),
                 "no connection to " + where + ": " + reason(cause),
-                "see whether the server runs and listens on this port",
+                "check whether the server runs and listens on this port",
                 cause);
     }
 

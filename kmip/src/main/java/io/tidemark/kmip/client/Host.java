@@ -72,7 +72,7 @@ final class Host {
             return Mono.error(new ServerRefused(
                     attempt(payload.operation().toString()),
                     "it needs KMIP " + payload.since() + ", and " + version + " was asked for",
-                    "ask in another version"));
+                    "use another KMIP version"));
         }
         return exchange(payload, version, deadline);
     }

@@ -141,8 +141,8 @@ public final class KmipClient implements AutoCloseable {
     private TimedOut unexamined(Attempt attempt) {
         return new TimedOut(
                 attempt,
-                "no end within " + settings.deadline().toMillis() + " ms",
-                "see whether the server is well, and whether this machine resolves its name");
+                "did not finish within " + settings.deadline().toMillis() + " ms",
+                "check that the server is healthy, and that this machine resolves its name");
     }
 
     private Mono<HostReport> examined(KmipHost host, KmipTls now, Dialer.Dialed dialed) {

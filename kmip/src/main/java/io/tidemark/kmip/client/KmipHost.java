@@ -16,10 +16,10 @@ public record KmipHost(String name, int port) {
     /** @throws IllegalArgumentException if the name or the port is impossible */
     public KmipHost {
         if (name.isEmpty() || name.codePoints().anyMatch(KmipHost::isForeign)) {
-            throw new IllegalArgumentException("no host's name: \"" + name + "\"");
+            throw new IllegalArgumentException("not a host name: \"" + name + "\"");
         }
         if (name.indexOf(':') >= 0 && !NetUtil.isValidIpV6Address(name)) {
-            throw new IllegalArgumentException("no host's name and no IPv6 address: \"" + name + "\"");
+            throw new IllegalArgumentException("not a host name or an IPv6 address: \"" + name + "\"");
         }
         if (port < 1 || port > MOST_PORT) {
             throw new IllegalArgumentException("a port is 1 to " + MOST_PORT + ", not " + port);
@@ -51,7 +51,7 @@ public record KmipHost(String name, int port) {
             return new KmipHost(name, DEFAULT_PORT);
         }
         if (!port.matches(":[0-9]{1,5}")) {
-            throw new IllegalArgumentException("no host and port: \"" + text + "\"");
+            throw new IllegalArgumentException("not a host and port: \"" + text + "\"");
         }
         return new KmipHost(name, Integer.parseInt(port.substring(1)));
     }

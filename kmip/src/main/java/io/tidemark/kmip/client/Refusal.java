@@ -50,7 +50,7 @@ final class Refusal {
                 new KeyNotFound(
                         attempt,
                         "the server has no such key (" + refused.reason() + ")" + words(refused),
-                        "see whether the key exists, and whether its owner is " + ours()
+                        "check whether the key exists, and whether its owner is " + ours()
                                 + ": servers hide keys of other owners",
                         code);
             case KEY_DESTROYED ->
@@ -75,7 +75,7 @@ final class Refusal {
             case NOT_SUPPORTED ->
                 new ServerRefused(
                         attempt,
-                        "the server does not do this (" + refused.reason() + ")" + words(refused),
+                        "the server does not support this (" + refused.reason() + ")" + words(refused),
                         "Query and Discover Versions show what the server supports",
                         code);
             case NOT_UNDERSTOOD ->

@@ -19,14 +19,14 @@ final class RequestFailures {
         return new TimedOut(
                 attempt,
                 "no connection was available before the deadline",
-                "see whether the server is up, and how many requests are made at once");
+                "check whether the server is up, and how many requests are made at once");
     }
 
     static TimedOut late(Attempt attempt, long nanos) {
         return new TimedOut(
                 attempt,
                 "no answer within " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms",
-                "see whether the server is well; some servers do not answer after an internal error");
+                "check that the server is healthy; some servers do not answer after an internal error");
     }
 
     /** The connection was closed because another request on it got no answer in time. */
@@ -34,7 +34,7 @@ final class RequestFailures {
         return new Unreachable(
                 attempt,
                 "the connection was closed, because " + late.operation() + " got no answer on it",
-                "see whether the server is well",
+                "check that the server is healthy",
                 null);
     }
 
@@ -42,7 +42,7 @@ final class RequestFailures {
         return new TimedOut(
                 attempt,
                 "the answer has begun, but its " + bytes + " bytes arrive too slowly",
-                "see whether the server, or the way to it, is overloaded");
+                "check whether the server, or the network, is overloaded");
     }
 
     static Unreachable closed(Attempt attempt, String why) {
@@ -53,7 +53,7 @@ final class RequestFailures {
         return new Unreachable(
                 attempt,
                 "the connection ended before the answer",
-                "see whether the server was stopped, and whether its log says why it closed the connection",
+                "check whether the server was stopped, and whether its log says why it closed the connection",
                 cause);
     }
 
@@ -63,8 +63,8 @@ final class RequestFailures {
                 : cause.getClass().getSimpleName();
         return new ProtocolViolation(
                 attempt,
-                "the answer breaks the protocol: " + what,
-                "see whether this is a KMIP server, and report it to its maker; the connection was closed",
+                "the answer violates the protocol: " + what,
+                "check whether this is a KMIP server, and report it to its vendor; the connection was closed",
                 cause);
     }
 
@@ -72,6 +72,6 @@ final class RequestFailures {
         return new ServerRefused(
                 attempt,
                 "the request cannot be sent in KMIP " + request.version() + ": " + cause.getMessage(),
-                "ask in another version, or for something else");
+                "use another KMIP version, or another operation");
     }
 }

@@ -74,8 +74,8 @@ final class Versions {
         return new NoAnswer(
                 new TimedOut(
                         attempt,
-                        "the server did not tell its versions before the deadline",
-                        "see whether the server is well"),
+                        "the server did not report its versions before the deadline",
+                        "check that the server is healthy"),
                 NoAnswer.When.UNSENT);
     }
 
@@ -132,7 +132,7 @@ final class Versions {
             throw new ServerRefused(
                     attempt,
                     "it needs KMIP " + payload.since() + ", and the server has " + shown(common),
-                    "ask a newer server");
+                    "use a newer server");
         }
         return usual(fit);
     }

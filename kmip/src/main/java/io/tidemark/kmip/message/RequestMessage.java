@@ -132,7 +132,7 @@ public record RequestMessage(ProtocolVersion version, long firstId, List<Request
                 ? item.isSuccess()
                 : operation != asked.operation().code()) {
             throw MalformedMessage.of(
-                    "the answer to %s is one to %s", asked.operation(), operation == null ? "nothing" : operation);
+                    "the answer to %s is for %s instead", asked.operation(), operation == null ? "nothing" : operation);
         }
         if (!item.isSuccess()) {
             return refused(item);

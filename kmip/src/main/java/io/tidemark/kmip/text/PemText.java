@@ -124,11 +124,11 @@ public final class PemText {
         if (end < 0
                 || next >= 0 && next < end
                 || text.substring(labelStart, labelEnd).indexOf('\n') >= 0) {
-            throw unreadable(begin, "it has no end; is the file cut?");
+            throw unreadable(begin, "it has no end; is the file truncated?");
         }
         String label = text.substring(labelStart, labelEnd);
         if (!text.startsWith(label + DASHES, end + END.length())) {
-            throw unreadable(begin, "the line that ends it, line " + line(end) + ", is of another kind or cut");
+            throw unreadable(begin, "the line that ends it, line " + line(end) + ", is of another kind or truncated");
         }
         int bodyStart = bodyStart(labelEnd + DASHES.length(), end);
         Block block = new Block(label, headers(labelEnd + DASHES.length(), bodyStart), new byte[0], line(begin));

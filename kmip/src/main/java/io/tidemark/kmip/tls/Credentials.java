@@ -72,7 +72,7 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
         } catch (NoSuchFileException e) {
             throw unusable(file, "there is no such file", "restore it, or name another one", e);
         } catch (AccessDeniedException e) {
-            throw unusable(file, "it may not be read by this user", "give this user the right to read it", e);
+            throw unusable(file, "this user may not read it", "give this user the right to read it", e);
         } catch (IOException e) {
             throw unusable(file, "it cannot be read: " + e.getMessage(), "name a readable file", e);
         }

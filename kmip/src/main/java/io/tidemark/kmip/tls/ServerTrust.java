@@ -111,7 +111,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
                     Check.SERVER_EXPIRED,
                     whose + " expired at " + CertificateFacts.of(meant).notAfter() + ": "
                             + CertificateFacts.of(meant).shown(),
-                    "renew it; if it is still good, check this machine's clock",
+                    "renew it; if it is still valid, check this machine's clock",
                     said);
         }
         if (cause(said, CertificateNotYetValidException.class) != null) {
@@ -179,14 +179,14 @@ final class ServerTrust extends X509ExtendedTrustManager {
         if (anchors.certificates().stream()
                 .anyMatch(anchor -> anchor.getSubjectX500Principal().equals(last.getIssuerX500Principal()))) {
             return "the server's certificate was issued by an authority with the name " + issuer
-                    + ", which has another key than our trust anchor of that name";
+                    + ", whose key differs from that of our trust anchor of that name";
         }
         List<String> known = anchors.facts().stream()
                 .limit(3)
                 .map(anchor -> KmipException.quoted(anchor.subject()))
                 .toList();
         int more = anchors.certificates().size() - known.size();
-        return "the server's certificate leads to the authority " + issuer + ", which is none of our trust anchors ("
+        return "the server's certificate leads to the authority " + issuer + ", which is not one of our trust anchors ("
                 + String.join(", ", known) + (more > 0 ? " and " + more + " more" : "") + ")";
     }
 

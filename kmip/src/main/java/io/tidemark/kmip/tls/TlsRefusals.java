@@ -40,7 +40,7 @@ final class TlsRefusals {
             return new TimedOut(
                     attempt,
                     "no TLS handshake within " + options.handshakeTimeout().toMillis() + " ms",
-                    "see whether the server is overloaded, and whether it speaks TLS on this port");
+                    "check whether the server is overloaded, and whether it speaks TLS on this port");
         }
         KmipException told = told(cause);
         if (told != null) {
@@ -52,13 +52,13 @@ final class TlsRefusals {
             return refused(
                     Check.HANDSHAKE,
                     "the TLS handshake failed: " + KmipException.quoted(String.valueOf(cause.getMessage())),
-                    "see whether this is the port of KMIP over TLS",
+                    "check whether this is the port of KMIP over TLS",
                     cause);
         }
         return new Unreachable(
                 attempt,
                 "the connection ended during the TLS handshake",
-                "see whether the server is well and its log says why; a server that does not speak TLS on this port may do this too",
+                "check that the server is healthy, and read its log; a server that does not speak TLS on this port may do this too",
                 cause);
     }
 
@@ -73,7 +73,7 @@ final class TlsRefusals {
                         + "certificate; " + ours(),
                 identity == null
                         ? SHOW_ONE
-                        : "see whether the server is well; if it is, ask its operator why it refuses this certificate",
+                        : "check that the server is healthy; if so, ask its operator why it refuses this certificate",
                 cause);
     }
 
@@ -179,7 +179,7 @@ final class TlsRefusals {
         return refused(
                 Check.CLIENT_MISSING,
                 "the server wants a client certificate (" + alert + "); "
-                        + (identity == null ? ours() : "it took none from us, " + ours() + issuer()),
+                        + (identity == null ? ours() : "it accepted none of ours, " + ours() + issuer()),
                 identity == null ? SHOW_ONE : "use a certificate of the server's own authority",
                 cause);
     }
@@ -207,7 +207,7 @@ final class TlsRefusals {
         return refused(
                 Check.NOTHING_IN_COMMON,
                 "no protocol version or cipher suite in common (" + said + "), or " + ours() + issuer()
-                        + ", which the server does not accept; offered were " + offered(),
+                        + ", which the server does not accept; we offered " + offered(),
                 wider(),
                 cause);
     }
@@ -224,7 +224,7 @@ final class TlsRefusals {
 
     private String ours() {
         return identity == null
-                ? "we have none to show"
+                ? "we have none to present"
                 : "ours is " + identity.facts().shown();
     }
 

@@ -149,7 +149,7 @@ public record Tag(int code) {
 
     public Tag {
         if (code < 0 || code > 0xFFFFFF) {
-            throw new IllegalArgumentException("no tag of three bytes: " + code);
+            throw new IllegalArgumentException("not a tag of three bytes: " + code);
         }
     }
 

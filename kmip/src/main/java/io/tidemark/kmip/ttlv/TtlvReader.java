@@ -131,7 +131,7 @@ public final class TtlvReader {
         private int checkedLength(Tag tag, ItemType type, long length, int room) {
             if (length + padding(length) > room) {
                 throw MalformedMessage.of(
-                        "%s at offset %d announces %d bytes, and %d are left of what it stands in",
+                        "%s at offset %d announces %d bytes, and %d are left in the enclosing structure",
                         tag, offset(), length, room);
             }
             int fixed = type.fixedLength();

@@ -211,7 +211,7 @@ final class ConnectionTest {
             KmipException lost = (KmipException) failure;
             boolean doubt = lost.operation().equals("Destroy");
             assertThat(lost.isInDoubt()).as(lost.operation()).isEqualTo(doubt);
-            assertThat(lost.getMessage().contains("whether the server has done it is not known"))
+            assertThat(lost.getMessage().contains("it is not known whether the server carried it out"))
                     .isEqualTo(doubt);
         });
     }

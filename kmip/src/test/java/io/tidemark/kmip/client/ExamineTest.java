@@ -86,6 +86,6 @@ final class ExamineTest {
         KmipException failure = Lab.failure(client.examine(Lab.host(lab.server)));
         over.countDown();
 
-        assertThat(failure).isInstanceOf(TimedOut.class).hasMessageContaining("no end within 4000 ms");
+        assertThat(failure).isInstanceOf(TimedOut.class).hasMessageContaining("did not finish within 4000 ms");
     }
 }

@@ -188,7 +188,7 @@ final class ServerHabitsTest {
 
         KmipException failure = Lab.failure(client.ask(lab.get));
 
-        assertThat(failure).isInstanceOf(TlsRefused.class).hasMessageContaining("we have none to show");
+        assertThat(failure).isInstanceOf(TlsRefused.class).hasMessageContaining("we have none to present");
         assertThat(((TlsRefused) failure).check()).isEqualTo(TlsRefused.Check.CLIENT_SUSPECTED);
     }
 

@@ -72,7 +72,7 @@ final class ClientChecksTest {
     void withoutACertificate_theFailureSaysThatTheServerWantsOne(String version) throws Exception {
         KmipException failure = call("", ServerTls.good().protocols(version));
 
-        assertThat(failure).hasMessageContaining("we have none to show");
+        assertThat(failure).hasMessageContaining("we have none to present");
         assertThat(check(failure)).isIn(Check.CLIENT_MISSING, Check.CLIENT_CERTIFICATE);
         assertThat(failure.hint()).contains("name the client's certificate and key");
     }
@@ -87,7 +87,7 @@ final class ClientChecksTest {
         assertThat(check(failure)).isEqualTo(Check.CLIENT_SUSPECTED);
         assertThat(failure)
                 .hasMessageContaining("closed the connection before its first answer")
-                .hasMessageContaining("we have none to show");
+                .hasMessageContaining("we have none to present");
     }
 
     @ParameterizedTest

@@ -100,7 +100,7 @@ final class ServerChecksTest {
                                 "server-wrongca.crt",
                                 Check.SERVER_ISSUER,
                                 "leads to the authority \"CN=TEST ONLY other CA (not trusted),O=TEST ONLY - throw-away keys\","
-                                        + " which is none of our trust anchors (\"CN=TEST ONLY KMIP CA,"),
+                                        + " which is not one of our trust anchors (\"CN=TEST ONLY KMIP CA,"),
                         Arguments.of(
                                 version,
                                 "server-selfsigned.crt",
@@ -298,7 +298,7 @@ final class ServerChecksTest {
                                 "localhost")
                         .failure(),
                 Check.NOTHING_IN_COMMON,
-                "offered were TLSv1.3 with the usual ciphers");
+                "we offered TLSv1.3 with the usual ciphers");
     }
 
     @Test

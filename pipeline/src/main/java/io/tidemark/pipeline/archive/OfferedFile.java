@@ -38,7 +38,7 @@ final class OfferedFile {
         String last = path.getFileName() == null ? "" : path.getFileName().toString();
         WalFileName name = WalFileName.parse(last)
                 .orElseThrow(() -> new UsageError(
-                        "\"" + path + "\" is not a name of a WAL segment, history or label file",
+                        "\"" + path + "\" is not the name of a WAL segment, history or label file",
                         "archive_command = 'tidemark archive-push %p', with %p and without quotes of its own"));
         try {
             return new OfferedFile(path, name, FileStamp.of(path), files);

@@ -168,8 +168,7 @@ final class RepositorySearch {
                 new IntegrityFailed(
                         request.file() + " of the branch that was restored, with sha256 " + sha256 + ", is not in "
                                 + repository + (damaged == null ? "" : ": " + damaged.getMessage()),
-                        "another branch's file of that name is never taken instead; is another repository there that"
-                                + " has it?",
+                        "another branch's file of that name is never taken instead; does another repository have it?",
                         damaged));
     }
 
@@ -213,7 +212,7 @@ final class RepositorySearch {
      */
     private void accept(ObjectName name, Facts facts) {
         if (facts.text("state").equals(Optional.of(WalState.AS_FOUND.toString()))) {
-            throw new IntegrityFailed(name + " is still encrypted by pg_tde, which nothing under such a name is");
+            throw new IntegrityFailed(name + " is still encrypted by pg_tde, but an object with this name must not be");
         }
         if (request.file().segment().isPresent()
                 && facts.size() != origin.segmentSize().bytes()) {

@@ -69,7 +69,7 @@ public final class ServerKeys {
                 && WRAPPED.matcher(directory.toString()).matches()) {
             throw new UsageError(
                     file + " comes from a wrapper of pg_tde, which leaves WAL there unencrypted",
-                    "take the wrapper out of archive_command and restore_command: Tidemark decrypts and encrypts WAL by"
+                    "remove the wrapper from archive_command and restore_command: Tidemark decrypts and encrypts WAL by"
                             + " itself");
         }
     }

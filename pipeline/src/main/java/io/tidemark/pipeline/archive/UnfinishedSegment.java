@@ -84,7 +84,7 @@ final class UnfinishedSegment {
                         new IntegrityFailed(
                                 "the streamed WAL of " + segment + " ends at " + streamed
                                         + ", but the restore that wrote --streamed " + needed + " needs it up to there",
-                                "pieces were deleted since the restore: is another repository there that has them?")));
+                                "pieces were deleted since the restore: does another repository have them?")));
             }
             return best != null && own.isBefore(streamed) ? deliver(best, delivery) : Mono.empty();
         });

@@ -161,7 +161,7 @@ public final class WalArchiver {
     private OfferedFile offeredFile(Path file) {
         if (repositories.stream().noneMatch(ConfiguredRepository::required)) {
             throw new UsageError(
-                    "no repository is required, so nothing could ever be called archived",
+                    "no repository is required, so no segment could ever count as archived",
                     "leave out `required: false` for at least one repository");
         }
         server.requireNoWrapper(file);

@@ -48,7 +48,7 @@ public final class BackupEvent {
     public static final EventKind WORKERS_IDLE = new EventKind(
             "TM-BAC-013",
             Severity.INFO,
-            "limits.memory is too small to keep all workers busy: more of it makes this backup faster");
+            "limits.memory is too small to keep all workers busy: raise it to make this backup faster");
 
     public static final EventKind SUMMARIES_NOT_USED = new EventKind(
             "TM-BAC-014",

@@ -37,7 +37,7 @@ public record BackupSettings(
 
     public BackupSettings {
         if (level < 1 || level > 19 || chunksInFlight < 1 || packBytes < 1 || uploads < 1 || sortBytes < 1) {
-            throw new IllegalArgumentException("no settings for a backup: level " + level + ", " + chunksInFlight
+            throw new IllegalArgumentException("invalid settings for a backup: level " + level + ", " + chunksInFlight
                     + " chunks in flight, packs of " + packBytes + " bytes");
         }
     }

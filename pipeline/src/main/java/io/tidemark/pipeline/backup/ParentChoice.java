@@ -56,7 +56,7 @@ record ParentChoice(BackupParts parts, TargetSet targets, Intents intents, Backe
     private Mono<EarlierPages> choose(ParentSearch search, Instant now, int most) {
 
         Mono<EarlierPages> searched = most == 0
-                ? Mono.just(EarlierPages.none("earlier backups were removed at this moment"))
+                ? Mono.just(EarlierPages.none("earlier backups were removed just now"))
                 : parts.wanted() == BackupKind.FULL ? search.searchForFull(now) : search.search(now);
         return searched.doOnNext(intents::buildOn)
                 .delayUntil(found -> intents.keep())

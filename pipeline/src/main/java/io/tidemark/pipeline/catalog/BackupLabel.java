@@ -10,7 +10,7 @@ public record BackupLabel(String value) implements Comparable<BackupLabel> {
     public BackupLabel {
         if (!Stamp.isStamp(value)) {
             throw new IllegalArgumentException(
-                    "not a backup label: '" + value + "', expected such as 20261122T150000Z-0a1b2c");
+                    "not a backup label: '" + value + "', expected a name such as 20261122T150000Z-0a1b2c");
         }
     }
 

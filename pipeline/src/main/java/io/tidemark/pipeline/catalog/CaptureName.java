@@ -9,7 +9,8 @@ import java.time.Instant;
 public record CaptureName(String value) implements Comparable<CaptureName> {
     public CaptureName {
         if (!Stamp.isStamp(value)) {
-            throw new IllegalArgumentException("no capture: '" + value + "', expected such as 20261122T150000Z-0a1b2c");
+            throw new IllegalArgumentException(
+                    "not the name of a capture: '" + value + "', expected a name such as 20261122T150000Z-0a1b2c");
         }
     }
 

@@ -71,7 +71,7 @@ final class Forms {
 
     static void requireNumber(String what, int number, int least) {
         if (number < least || number > 99_999_999) {
-            throw new IllegalArgumentException("no " + what + " number of eight digits: " + number);
+            throw new IllegalArgumentException("not a " + what + " number of eight digits: " + number);
         }
     }
 }

@@ -9,11 +9,11 @@ public record Node(String name) implements Comparable<Node> {
     public Node {
         if (!NODE.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "no node name: '" + name + "', expected 1 to 63 of lower-case letters, digits and '-'");
+                    "not a node name: '" + name + "', expected 1 to 63 of lower-case letters, digits and '-'");
         }
         // A part of an object name must begin with a letter or a digit.
         if (name.startsWith("-")) {
-            throw new IllegalArgumentException("no node name: '" + name + "' begins with '-'");
+            throw new IllegalArgumentException("not a node name: '" + name + "' begins with '-'");
         }
     }
 

@@ -30,7 +30,7 @@ public record RepositoryMarker(int format, String cluster, String repository, In
         if (format != FORMAT
                 || !IS_UUID.matcher(cluster).matches()
                 || !IS_REPOSITORY.matcher(repository).matches()) {
-            throw new IllegalArgumentException("no marker: " + format + ", " + cluster + ", " + repository);
+            throw new IllegalArgumentException("invalid marker: " + format + ", " + cluster + ", " + repository);
         }
     }
 

@@ -96,7 +96,7 @@ public final class SealedCopy {
                 .filter(found -> found.sizeBytes() == listed.sizeBytes())
                 .<CopyReceipt>map(found -> new CopyReceipt.Copied(listed.name(), found.sizeBytes()))
                 .switchIfEmpty(Mono.error(() -> new StoreFailed(to + " reported that it stored " + listed.name()
-                        + ", but does not have it, or with another length")));
+                        + ", but does not have it, or with a different length")));
     }
 
     private Mono<CopyReceipt> compared(ObjectName name) {

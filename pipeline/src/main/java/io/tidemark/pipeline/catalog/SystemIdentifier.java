@@ -23,7 +23,7 @@ public record SystemIdentifier(long value) implements Comparable<SystemIdentifie
             return new SystemIdentifier(Long.parseUnsignedLong(text));
         }
         throw new IllegalArgumentException(
-                "no system identifier: '" + text + "', expected such as 7710995161739907408");
+                "not a system identifier: '" + text + "', expected a number such as 7710995161739907408");
     }
 
     /** Whether {@link #parse} accepts the text. */

@@ -41,7 +41,7 @@ public final class UtcTime {
             return LocalDateTime.parse(text, FORM).toInstant(ZoneOffset.UTC);
         } catch (DateTimeException refused) {
             throw new IllegalArgumentException(
-                    "not a time: '" + text + "', expected such as 2026-11-22T15:00:00.000000Z", refused);
+                    "not a time: '" + text + "', expected a time such as 2026-11-22T15:00:00.000000Z", refused);
         }
     }
 

@@ -71,7 +71,7 @@ public final class CheckRun {
                 name,
                 FailureKind.DEADLINE,
                 "no answer within " + deadline.toSeconds() + " s",
-                "archiving would wait at the same place; to give check more time: --timeout");
+                "archiving would hang at the same step; use --timeout to give check more time");
         return findings.takeUntilOther(end.doOnNext(now -> late.set(true)))
                 .concatWith(Mono.just(noAnswer).filter(any -> late.get()))
                 .onErrorResume(failure -> Flux.just(Finding.failed(name, failure)));

@@ -24,7 +24,7 @@ final class CompletionCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
-            throw new UsageError("no completion for that shell; known: bash, zsh");
+            throw new UsageError("there is no completion for that shell; supported: bash, zsh");
         }
         context.console().out().print(AutoComplete.bash("tidemark", Commands.commandLine()));
         return ExitCode.DONE;

@@ -52,7 +52,8 @@ public record Configuration(
         }
         ClusterSettings cluster = clusters.get(name);
         if (cluster == null) {
-            throw new UsageError("no cluster \"" + name + "\" is configured; configured: " + names(clusters));
+            throw new UsageError(
+                    "no cluster \"" + name + "\" is configured; the configuration has: " + names(clusters));
         }
         return cluster;
     }
@@ -72,7 +73,7 @@ public record Configuration(
         for (String name : chosen) {
             if (!repositories.containsKey(name)) {
                 throw new UsageError(
-                        "no repository \"" + name + "\" is configured; configured: " + names(repositories));
+                        "no repository \"" + name + "\" is configured; the configuration has: " + names(repositories));
             }
         }
         return repositories.values().stream()

@@ -51,8 +51,8 @@ public sealed interface SecretReference {
         if (lines.size() != 1) {
             lines.forEach(line -> Arrays.fill(line, '\0'));
             throw new KeysFailed(
-                    described(what) + " has " + lines.size()
-                            + " lines with something in them, where one is expected: the " + what,
+                    described(what) + " has " + lines.size() + " non-empty lines, but only one is expected: the "
+                            + what,
                     "put nothing else there");
         }
         return lines.get(0);

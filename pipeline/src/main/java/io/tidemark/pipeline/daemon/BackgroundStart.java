@@ -102,7 +102,7 @@ public final class BackgroundStart {
         }
         for (SocketPlace place : places) {
             if (DaemonLock.holder(place) != null) {
-                return "one runs already";
+                return "one is already running";
             }
         }
         return wasTriedLately() ? "one was started within the last minute" : null;

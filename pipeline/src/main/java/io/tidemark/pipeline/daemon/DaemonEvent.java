@@ -7,7 +7,7 @@ import io.tidemark.pipeline.event.Severity;
 final class DaemonEvent {
     static final EventKind READY = new EventKind("TM-DMN-001", Severity.INFO, "the daemon is ready");
     static final EventKind ENDING =
-            new EventKind("TM-DMN-002", Severity.INFO, "the daemon ends; commands do their work themselves");
+            new EventKind("TM-DMN-002", Severity.INFO, "the daemon ends; commands do their own work");
     static final EventKind CONFIGURATION_READ =
             new EventKind("TM-DMN-003", Severity.INFO, "the configuration was read again");
     static final EventKind CONFIGURATION_REFUSED = new EventKind(

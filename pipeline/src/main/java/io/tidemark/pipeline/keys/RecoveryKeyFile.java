@@ -41,8 +41,8 @@ final class RecoveryKeyFile {
                     }
                     if (text.contains("PRIVATE KEY")) {
                         throw new UsageError(
-                                file + " holds a private key: the recovery recipient is its public half",
-                                "openssl pkey -in " + file + " -pubout; and keep the private half in a safe");
+                                file + " holds a private key: the recovery recipient must be the public key",
+                                "openssl pkey -in " + file + " -pubout; and keep the private key in a safe");
                     }
                     return parsed(file, () -> RecoveryPublicKey.parsePem(text));
                 })

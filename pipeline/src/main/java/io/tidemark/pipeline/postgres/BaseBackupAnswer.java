@@ -218,6 +218,6 @@ final class BaseBackupAnswer {
     }
 
     private PostgresFailed violation(String what) {
-        return new PostgresFailed("the base backup from " + where + " is not PostgreSQL's protocol: " + what);
+        return new PostgresFailed("the base backup from " + where + " does not follow PostgreSQL's protocol: " + what);
     }
 }

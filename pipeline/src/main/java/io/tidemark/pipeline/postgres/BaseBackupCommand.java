@@ -49,7 +49,7 @@ public record BaseBackupCommand(
 
     public BaseBackupCommand {
         if (maxRateKiB != null && (maxRateKiB < 32 || maxRateKiB > 1_048_576)) {
-            throw new IllegalArgumentException("no rate from 32 to 1048576 KiB/s: " + maxRateKiB);
+            throw new IllegalArgumentException("not a rate from 32 to 1048576 KiB/s: " + maxRateKiB);
         }
         if (label.isEmpty() || label.length() > 1024 || label.chars().anyMatch(c -> c < ' ')) {
             throw new IllegalArgumentException("not a backup label: " + label);

@@ -11,7 +11,7 @@ import java.time.Duration;
 public record Patience(Duration first, Duration between) {
     public Patience {
         if (first.isNegative() || first.isZero() || between.isNegative() || between.isZero()) {
-            throw new IllegalArgumentException("no patience: " + first + ", " + between);
+            throw new IllegalArgumentException("invalid time limits: " + first + ", " + between);
         }
     }
 }

@@ -135,7 +135,7 @@ public record PgControl(
     private static DatabaseState state(int number) {
         DatabaseState[] states = DatabaseState.values();
         if (number < 0 || number >= states.length) {
-            throw new IllegalArgumentException("no database state: " + number);
+            throw new IllegalArgumentException("unknown database state: " + number);
         }
         return states[number];
     }

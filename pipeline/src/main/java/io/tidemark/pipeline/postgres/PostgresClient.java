@@ -199,7 +199,7 @@ public final class PostgresClient {
                 return last;
             }
             return new PostgresFailed(
-                    "no host of " + settings.hosts() + " will do",
+                    "no host of " + settings.hosts() + " is suitable",
                     last.hint().orElse(null),
                     null,
                     failures.stream().map(Throwable::getMessage).distinct().toList(),
@@ -226,7 +226,7 @@ public final class PostgresClient {
             return List.of(InetAddress.getAllByName(name));
         } catch (UnknownHostException e) {
             throw new PostgresFailed(
-                    "no address is known for host " + name, "see whether it is spelled as the DNS has it", e);
+                    "no address is known for host " + name, "check its spelling and its DNS record", e);
         }
     }
 }

@@ -71,7 +71,7 @@ public final class PostgresConnection {
     /** Returns the value of a setting, in both session modes. */
     public Mono<String> show(String parameter) {
         if (!parameter.matches("[A-Za-z_][A-Za-z0-9_.]*")) {
-            return Mono.error(new IllegalArgumentException("no parameter's name: " + parameter));
+            return Mono.error(new IllegalArgumentException("not a parameter name: " + parameter));
         }
         return result("SHOW " + parameter, "SHOW " + parameter)
                 .map(reading("SHOW " + parameter, result -> present(result.single(), 0)));
@@ -122,7 +122,7 @@ public final class PostgresConnection {
     /** Without quotes, a name could not begin with a digit, or be a keyword. */
     private static String quotedSlot(String name) {
         if (!name.matches(ReplicationSlot.NAME)) {
-            throw new IllegalArgumentException("no replication slot's name: " + name);
+            throw new IllegalArgumentException("not a replication slot name: " + name);
         }
         return '"' + name + '"';
     }

@@ -51,7 +51,7 @@ final class QueryAnswer {
     }
 
     private PostgresFailed outOfOrder(BackendMessage message) {
-        return new PostgresFailed(attempted + ": the answer is not PostgreSQL's protocol: " + message.kind()
+        return new PostgresFailed(attempted + ": the answer does not follow PostgreSQL's protocol: " + message.kind()
                 + " in the answer to a query");
     }
 

@@ -36,7 +36,7 @@ public record ServerFacts(String where, int versionNumber, Map<String, String> p
             throw new PostgresFailed(
                     where + " is PostgreSQL " + version + ", and " + KnownPostgres.OLDEST
                             + " is the oldest that Tidemark backs up",
-                    "upgrade the server: " + KnownPostgres.RANGE + " will do");
+                    "upgrade the server: " + KnownPostgres.RANGE + " are supported");
         }
         return new ServerFacts(where, major * 10_000 + minor, parameters);
     }

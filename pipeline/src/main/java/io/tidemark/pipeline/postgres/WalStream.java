@@ -76,7 +76,7 @@ public final class WalStream {
         }
         Lsn start = new Lsn(data.getLong(data.readerIndex()));
         if (!start.equals(next)) {
-            throw violation("WAL of " + start + " came where that of " + next + " belongs");
+            throw violation("received WAL at " + start + ", expected " + next + "");
         }
         byte[] wal = ByteBufUtil.getBytes(data.skipBytes(DATA_HEADER_BYTES));
         next = start.plus(wal.length);
@@ -84,7 +84,8 @@ public final class WalStream {
     }
 
     private PostgresFailed violation(String what) {
-        return new PostgresFailed("the WAL stream from " + wire.where() + " is not PostgreSQL's protocol: " + what);
+        return new PostgresFailed(
+                "the WAL stream from " + wire.where() + " does not follow PostgreSQL's protocol: " + what);
     }
 
     /** Whether the stream has begun, and the server has not ended it. */

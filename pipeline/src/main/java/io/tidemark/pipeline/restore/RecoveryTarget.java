@@ -135,7 +135,7 @@ public sealed interface RecoveryTarget {
 
         public Transaction {
             if (xid < FIRST_NORMAL || xid > 0xFFFFFFFFL) {
-                throw new UsageError("--xid " + xid + " is not a transaction's number, expected 3 to 4294967295");
+                throw new UsageError("--xid " + xid + " is not a transaction ID, expected 3 to 4294967295");
             }
         }
 
@@ -144,7 +144,7 @@ public sealed interface RecoveryTarget {
             try {
                 return new Transaction(Long.parseUnsignedLong(text) & 0xFFFFFFFFL);
             } catch (NumberFormatException e) {
-                throw new UsageError("--xid '" + text + "' is not a number, expected such as 7412", e);
+                throw new UsageError("--xid '" + text + "' is not a number: expected a transaction ID such as 7412", e);
             }
         }
 

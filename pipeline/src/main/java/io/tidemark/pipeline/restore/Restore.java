@@ -165,7 +165,7 @@ public final class Restore implements AutoCloseable {
             throw new RefusedForSafety(
                     "the target, " + target.describe(ZoneId.systemDefault()) + ", is in the future: it is "
                             + TargetTime.setting(clock.instant().truncatedTo(ChronoUnit.SECONDS)) + " now",
-                    "a time without a zone is read in this host's: write the zone with it, as +01:00");
+                    "a time without a zone is read in this host's time zone: add the zone, such as +01:00");
         }
         List<RuntimeException> failures = new ArrayList<>();
         try {

@@ -173,7 +173,7 @@ final class RestoredDirectories {
         if (found != planned) {
             throw new RefusedForSafety(
                     "'" + directory + "' has " + found + " entries where the restore has put " + planned
-                            + ": somebody else writes there",
+                            + ": somebody else is writing there",
                     "empty the directory and run the restore again");
         }
     }

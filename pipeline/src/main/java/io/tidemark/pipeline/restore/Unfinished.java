@@ -34,7 +34,7 @@ record Unfinished(RestoreMarker marker, Places places, ManifestSurvey survey) {
             } catch (DirectoryNotEmptyException e) {
                 throw new RefusedForSafety(
                         "'" + spot.path().under(spot.base()) + "' has a directory that the restore has not made: "
-                                + "somebody else writes there",
+                                + "somebody else is writing there",
                         "empty the directory and run the restore again",
                         e);
             }

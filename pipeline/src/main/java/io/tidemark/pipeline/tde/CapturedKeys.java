@@ -63,8 +63,7 @@ public final class CapturedKeys {
             return Mono.error(new KeyDamage(TdeFiles.WAL_KEYS, null, unreadable).asMissingKey());
         }
         WalKeyFile ranges = files.walKeys()
-                .orElseThrow(
-                        () -> new IntegrityFailed("capture " + capture + " of node " + node + " has no keys of WAL"));
+                .orElseThrow(() -> new IntegrityFailed("capture " + capture + " of node " + node + " has no WAL keys"));
         return kept(node, later(capture), keys -> within(ranges, keys))
                 .switchIfEmpty(Mono.defer(() -> opened(files).flatMap(keys -> completed(node, capture, ranges, keys))))
                 .onErrorResume(

@@ -218,7 +218,7 @@ public final class Captures {
         if (bytes > MOST_BYTES) {
             throw new NotInThisVersion(
                     what + " take " + bytes + " bytes, and a capture of them may have " + MOST_BYTES,
-                    "has the cluster more than half a million encrypted relations? Nothing was stored of its keys");
+                    "does the cluster have more than half a million encrypted relations? Nothing was stored of its keys");
         }
     }
 

@@ -58,7 +58,7 @@ public record RmgrId(int number) {
 
     public RmgrId {
         if (!isPossible(number)) {
-            throw new IllegalArgumentException("no resource manager: " + number);
+            throw new IllegalArgumentException("invalid resource manager: " + number);
         }
     }
 

@@ -281,7 +281,7 @@ public final class SegmentCheck {
         }
         if (WalPageHeader.walBlockBytes(page) != WalPageHeader.PAGE_BYTES) {
             throw new NotInThisVersion(name + " has WAL blocks of "
-                    + Integer.toUnsignedString(WalPageHeader.walBlockBytes(page)) + " bytes, supported are "
+                    + Integer.toUnsignedString(WalPageHeader.walBlockBytes(page)) + " bytes, but Tidemark supports "
                     + WalPageHeader.PAGE_BYTES);
         }
         WalSegmentSize size = new WalSegmentSize(bytes);
@@ -340,7 +340,7 @@ public final class SegmentCheck {
             records.page(header, page);
         } catch (IntegrityFailed e) {
             if (extent == Extent.WHOLE) {
-                throw refused("does not hold together: " + e.getMessage());
+                throw refused("is inconsistent: " + e.getMessage());
             }
             // A server can leave an old page after the last one that it flushed.
             unwritten = true;

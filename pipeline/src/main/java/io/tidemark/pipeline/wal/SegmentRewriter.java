@@ -216,8 +216,7 @@ public final class SegmentRewriter {
         if (described.mainDataLength() != ADDED_KEY_BYTES || !described.isMainDataWhole()) {
             throw refused(
                     record,
-                    "adds a principal key with " + described.mainDataLength() + " bytes, expected are "
-                            + ADDED_KEY_BYTES);
+                    "adds a principal key with " + described.mainDataLength() + " bytes, expected " + ADDED_KEY_BYTES);
         }
         long database = Integer.toUnsignedLong(
                 described.mainData().order(ByteOrder.LITTLE_ENDIAN).getInt(0));

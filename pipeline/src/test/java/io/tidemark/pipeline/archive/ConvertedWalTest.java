@@ -109,7 +109,7 @@ final class ConvertedWalTest {
         assertThat(repair(Duration.ZERO, RunMode.APPLY).kept())
                 .singleElement()
                 .asString()
-                .contains(FIRST + ".tde.", "no sound normal form");
+                .contains(FIRST + ".tde.", "no intact decrypted copy");
         repair(DAY, RunMode.APPLY);
 
         assertThat(asFound()).hasSize(2);

@@ -175,7 +175,7 @@ final class ConfigurationAsSavedTest {
                 "cluster:\\n  prod:\\n    node:a\\n    root: b|tidemark.yaml:3: is not valid YAML: a space is missing after the colon",
                 "cluster:\\n  prod:\\n   node: a\\n    root: b|tidemark.yaml:4: is not valid YAML: the line is indented more",
                 "repository:\\n  - local: { directory: /x }|tidemark.yaml:2: repository is not a list: write a name and a colon",
-                "repository: /backup|repository is not a setting itself; below it stands a name that you choose, and below that: directory",
+                "repository: /backup|repository is not a setting itself; it is followed by a name that you choose, and below that: directory",
                 "cluster\uff1a\\n  prod: x|has a wide colon (U+FF1A)",
                 "limits:\\n\tmemory: 64MiB|tidemark.yaml:2: is not valid YAML: a tab indents the line: use spaces",
             })

@@ -67,7 +67,7 @@ final class AuthenticationTest {
         try (ScriptedPostgres server = scram("right")) {
             assertThatThrownBy(() -> connect(server, "", "wrong"))
                     .isInstanceOf(PostgresFailed.class)
-                    .hasMessageContaining("refuses what SCRAM made of the password");
+                    .hasMessageContaining("rejected the password (SCRAM)");
         }
     }
 

@@ -309,7 +309,7 @@ final class BaseBackupTest {
             ClientUnderTest.await(told(connection).take(5).then());
             assertThatThrownBy(() -> ClientUnderTest.await(connection.show("port")))
                     .isInstanceOf(PostgresFailed.class)
-                    .hasMessageContaining("given up in the middle of BASE_BACKUP");
+                    .hasMessageContaining("abandoned in the middle of BASE_BACKUP");
             ClientUnderTest.await(connection.close());
             server.join();
         }

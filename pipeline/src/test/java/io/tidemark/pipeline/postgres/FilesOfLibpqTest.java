@@ -81,8 +81,8 @@ final class FilesOfLibpqTest {
     void parametersThatWouldProtectSomebody_areRefusedInOneError() {
         assertThatThrownBy(() -> ConnectionSettings.parse("sslcrl=/x requirepeer=postgres host=a", Map.of()))
                 .isInstanceOf(UsageError.class)
-                .hasMessageContaining("requirepeer has no place here")
-                .hasMessageContaining("sslcrl has no place here");
+                .hasMessageContaining("requirepeer is not allowed here")
+                .hasMessageContaining("sslcrl is not allowed here");
     }
 
     @Test
@@ -110,7 +110,7 @@ final class FilesOfLibpqTest {
                 "host = localhost|:2: there is a space before \"=\"",
                 "host= localhost|:2: host begins with a space or a quote",
                 "host=\"localhost\"|:2: host begins with a space or a quote",
-                "sslcrl=/x|sslcrl has no place here",
+                "sslcrl=/x|sslcrl is not allowed here",
             })
     void serviceFile_thatPsqlReadsOtherwiseThanMeant_isRefusedByLine(String line, String words) {
         assertThatThrownBy(() -> ofService("[prod]\n" + line + "\n"))

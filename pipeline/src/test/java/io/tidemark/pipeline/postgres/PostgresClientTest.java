@@ -460,7 +460,7 @@ final class PostgresClientTest {
             })) {
                 assertThatThrownBy(() -> CLIENT.connect(server.conninfo()))
                         .isInstanceOf(PostgresFailed.class)
-                        .hasMessageContaining("is not PostgreSQL's protocol");
+                        .hasMessageContaining("does not follow PostgreSQL's protocol");
                 server.join();
             }
         }

@@ -295,7 +295,9 @@ final class DeltaTest {
         store(backup());
         Files.delete(target.resolve("global/pg_control"));
 
-        assertThatThrownBy(this::plan).isInstanceOf(RefusedForSafety.class).hasMessageContaining("no data directory");
+        assertThatThrownBy(this::plan)
+                .isInstanceOf(RefusedForSafety.class)
+                .hasMessageContaining("is not a data directory");
     }
 
     @Test

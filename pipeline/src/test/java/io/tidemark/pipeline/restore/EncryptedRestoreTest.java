@@ -455,7 +455,7 @@ final class EncryptedRestoreTest {
         assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.contains("principal key \"of next year\"")
                         && line.contains("for WAL from 0/4000050 on: NOT AVAILABLE"));
-        assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal keys cannot be fetched from here"));
+        assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal key cannot be fetched from here"));
     }
 
     /** The version of pg_tde on this host is known only when the server starts. */

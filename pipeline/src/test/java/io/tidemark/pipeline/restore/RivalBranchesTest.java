@@ -250,7 +250,7 @@ final class RivalBranchesTest {
 
         assertThatThrownBy(() -> plan(latest()))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("the WAL that timeline 2 goes on from");
+                .hasMessageContaining("the WAL that timeline 2 continues from");
 
         wal.second().keepAsRivals(repository, 1, 5, 5);
         RestorePlan plan = plan(latest());

@@ -132,7 +132,7 @@ public final class AzureBlobs implements CloudService {
                     if (page.getHeaders().getValue(HttpHeaderName.X_MS_REQUEST_ID) == null) {
                         throw new StoreUnsuitable(
                                 "List Blobs " + settings.where(prefix)
-                                        + ": the answer is not one of Azure Blob Storage\nHINT: is azure.endpoint right?",
+                                        + ": the answer is not from Azure Blob Storage\nHINT: is azure.endpoint right?",
                                 null);
                     }
                     return new Page(

@@ -92,7 +92,7 @@ final class AzureFailure {
                         : new StoreUnsuitable(
                                 said
                                         + (code(error).isEmpty()
-                                                ? "\nHINT: this answer is not one of Azure Blob Storage: is azure.endpoint right?"
+                                                ? "\nHINT: this answer is not from Azure Blob Storage: is azure.endpoint right?"
                                                 : ""),
                                 error);
         };

@@ -120,11 +120,11 @@ final class CloudStore implements ObjectStore {
     private Flux<ByteBuf> bytes(ObjectName name, Content content, long length) {
         AtomicLong left = new AtomicLong(length);
         Supplier<StoreException> otherLength = () -> new StoreUnavailable(
-                getting(name) + "the answer announced " + length + " bytes, but had another length", null);
+                getting(name) + "the answer announced " + length + " bytes, but had a different length", null);
         return content.bytes()
                 .onErrorMap(
                         error -> !(error instanceof StoreException),
-                        error -> new StoreUnavailable(getting(name) + "the answer broke off: " + error, error))
+                        error -> new StoreUnavailable(getting(name) + "the answer was interrupted: " + error, error))
                 .<ByteBuf>handle((bytes, sink) -> {
                     if (left.addAndGet(-bytes.remaining()) < 0) {
                         sink.error(otherLength.get());
@@ -201,7 +201,7 @@ final class CloudStore implements ObjectStore {
 
     @Override
     public Mono<Void> discard(Leftover leftover) {
-        return Mono.error(() -> new InvalidName("no upload of this store: " + leftover.description(), null));
+        return Mono.error(() -> new InvalidName("not an upload of this store: " + leftover.description(), null));
     }
 
     @Override

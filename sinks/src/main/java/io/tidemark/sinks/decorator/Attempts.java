@@ -101,7 +101,7 @@ final class Attempts extends Retry {
     private StoreUnavailable givenUp(StoreException last, long nanos) {
         String message = String.format(
                 Locale.ROOT,
-                "%s: given up after %d attempt%s in %.1f s: %s",
+                "%s: gave up after %d attempt%s in %.1f s: %s",
                 what,
                 failures,
                 failures == 1 ? "" : "s",

@@ -24,7 +24,7 @@ public record RetryPolicy(Duration firstPause, Duration longestPause, Duration d
                 || longestPause.compareTo(firstPause) < 0
                 || !isPositive(deadline)
                 || !isPositive(stall)) {
-            throw new IllegalArgumentException("no retry policy: pauses of " + firstPause + " to " + longestPause
+            throw new IllegalArgumentException("invalid retry policy: pauses of " + firstPause + " to " + longestPause
                     + ", deadline " + deadline + ", stall " + stall);
         }
     }

@@ -122,7 +122,7 @@ final class StallWatch<T> extends Flux<T> {
                 looks.dispose();
                 upstream.cancel();
                 actual.onError(new StoreUnavailable(
-                        what + ": the store gave no byte and no answer for " + longest.toMillis() + " ms", null));
+                        what + ": the store sent no data for " + longest.toMillis() + " ms", null));
             }
         }
     }

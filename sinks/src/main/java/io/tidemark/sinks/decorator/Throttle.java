@@ -31,7 +31,7 @@ public final class Throttle {
     /** @param timer runs the pauses, and requests more from the sources after them */
     public Throttle(long bytesPerSecond, Scheduler timer) {
         if (bytesPerSecond < 1) {
-            throw new IllegalArgumentException("no rate: " + bytesPerSecond + " bytes a second");
+            throw new IllegalArgumentException("invalid rate: " + bytesPerSecond + " bytes a second");
         }
         this.bytesPerSecond = bytesPerSecond;
         this.timer = timer;

@@ -116,7 +116,7 @@ final class GoogleLogin {
             };
         } catch (IOException | RuntimeException e) {
             throw new AccessRefused(
-                    "gcs.credentials is not a complete file of Google of the type service_account or external_account; nothing was sent"
+                    "gcs.credentials is not a complete Google credentials file of type service_account or external_account; nothing was sent"
                             + "\nHINT: make one with gcloud iam service-accounts keys create, or gcloud iam workload-identity-pools create-cred-config",
                     null);
         }

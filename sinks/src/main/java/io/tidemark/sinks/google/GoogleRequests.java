@@ -73,7 +73,7 @@ final class GoogleRequests {
                 if (kind.equals(resource.get("kind"))) {
                     return resource;
                 }
-                throw new IOException("it is no " + kind);
+                throw new IOException("it is not a " + kind);
             } catch (IOException | RuntimeException e) {
                 throw new StoreUnavailable(
                         what + ": the answer cannot be read: " + Http.printable(String.valueOf(e.getMessage())), e);

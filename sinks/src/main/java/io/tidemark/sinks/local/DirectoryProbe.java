@@ -64,7 +64,9 @@ final class DirectoryProbe {
             Optional<String> objection = MountTable.parse(text).of(path).flatMap(MountTable.Mount::objection);
             if (objection.isPresent()) {
                 throw new StoreUnsuitable(
-                        "open " + root.path() + ": it lies on " + objection.get() + "\nHINT: mount it with hard", null);
+                        "open " + root.path() + ": it is on " + objection.get()
+                                + "\nHINT: mount it with the option hard",
+                        null);
             }
         } catch (IOException e) {
             throw FileFailure.of("look up the mount of", root.path(), e);

@@ -79,7 +79,8 @@ final class Root {
             return Objects.requireNonNullElse(attributes.fileKey(), path);
         } catch (NoSuchFileException e) {
             throw new StoreUnavailable(
-                    "open " + path + ": the repository's root is not there\nHINT: is it mounted? only init makes it",
+                    "open " + path
+                            + ": the repository's directory does not exist\nHINT: is it mounted? Only `tidemark init` creates it",
                     e);
         } catch (IOException e) {
             throw FileFailure.of("open", path, e);

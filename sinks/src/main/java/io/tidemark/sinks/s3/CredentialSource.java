@@ -170,7 +170,7 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
                 ? "a key that begins with " + TEMPORARY + " is temporary and needs its session token, too: leave out"
                         + " s3.access-key and s3.secret-key, and name a profile, or set AWS_SESSION_TOKEN beside the other"
                         + " two variables"
-                : "are the id and the secret of one key, and none in the other's place?";
+                : "do the id and the secret belong to the same key, and are they the right way round?";
     }
 
     @Override

@@ -135,14 +135,14 @@ final class S3Failure {
             case "NoSuchKey", "NoSuchVersion" -> new ObjectMissing(said, answer);
             case "NoSuchBucket", "InvalidBucketName" ->
                 new StoreUnsuitable(
-                        said + "\nHINT: is bucket " + settings.bucket() + " spelled rightly, and in this region ("
+                        said + "\nHINT: is bucket " + settings.bucket() + " spelled correctly, and in this region ("
                                 + region() + ")? tidemark does not create buckets",
                         answer);
             case "AccessDenied", "AllAccessDisabled", "AccountProblem", "MethodNotAllowed" ->
                 new AccessRefused(
                         said + "\nHINT: " + need(asked)
                                 + (asked.action().equals("s3:GetObject")
-                                        ? "; without s3:ListBucket S3 says this of a key that is absent, too"
+                                        ? "; without s3:ListBucket, S3 also gives this answer for a key that does not exist"
                                         : ""),
                         answer);
             case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "InvalidSecurity" ->
@@ -166,7 +166,7 @@ final class S3Failure {
             case "SlowDown", "RequestLimitExceeded", "Throttling", "ThrottlingException", "TooManyRequests" ->
                 StoreUnavailable.slowDown(said, answer);
             case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch", "IncompleteBody" ->
-                new StoreUnavailable(said + "\nHINT: the bytes were changed or cut on their way", answer);
+                new StoreUnavailable(said + "\nHINT: the bytes were changed or truncated in transit", answer);
             case "EntityTooLarge" -> new StoreUnsuitable(said, answer);
             case "QuotaExceeded", "InsufficientStorage", "XMinioStorageFull", "NoSpaceLeft" ->
                 new StoreFull(said + "\nHINT: make room, or raise the quota", answer);
@@ -197,7 +197,9 @@ final class S3Failure {
                                 + " the repository's s3.region leads to it",
                         answer)
                 : new StoreUnsuitable(
-                        said + "\nHINT: the bucket is in region " + there + ", configured is " + region(), answer);
+                        said + "\nHINT: the bucket is in region " + there + ", but the configured region is "
+                                + region(),
+                        answer);
     }
 
     private StoreException byStatus(Request asked, S3Exception answer, String said) {
@@ -247,7 +249,7 @@ final class S3Failure {
             return "no TLS with " + host() + ": " + tls.getMessage();
         }
         if (caused(error, UnknownHostException.class) != null) {
-            return "no address is known of " + host();
+            return "cannot resolve the host name of " + host();
         }
         ConnectException refused = caused(error, ConnectException.class);
         if (refused != null) {

@@ -39,7 +39,7 @@ final class S3Hints {
     String rejected(String code, String said) {
         String words = said.toLowerCase(Locale.ROOT).replace(" ", "");
         if (code.startsWith("KMS.")) {
-            return "see whether the key that encrypts there (s3.kms-key, or the bucket's own) exists in this region and is enabled";
+            return "check whether the key that encrypts there (s3.kms-key, or the bucket's own) exists in this region and is enabled";
         }
         if (code.equals("InvalidStorageClass")) {
             return "the store does not have s3.storage-class: "
@@ -49,8 +49,8 @@ final class S3Hints {
             return "the bucket locks its objects, which need a checksum: s3.checksum: crc32c sends one";
         }
         if (words.contains("objectlock")) {
-            return "does the bucket have Object Lock? object-lock.retention needs it; without it, take that setting away";
+            return "does the bucket have Object Lock? object-lock.retention needs it; if it does not, remove that setting";
         }
-        return "the store does not know a header or call of this request";
+        return "the store does not support this request or one of its headers";
     }
 }

@@ -38,7 +38,7 @@ final class S3Setup {
             return e;
         }
         return new StoreUnsuitable(
-                "no client for bucket " + settings.bucket() + ": " + SdkWords.of(e.getMessage())
+                "cannot create a client for bucket " + settings.bucket() + ": " + SdkWords.of(e.getMessage())
                         + (String.valueOf(e.getMessage()).contains("rofile")
                                 ? "\nHINT: are ~/.aws/config and ~/.aws/credentials as `aws configure` writes them?"
                                 : "\nHINT: name the bucket's region with the repository's s3.region"),

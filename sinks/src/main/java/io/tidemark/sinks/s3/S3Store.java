@@ -191,7 +191,7 @@ public final class S3Store implements ObjectStore {
     private io.tidemark.sinks.StoreUnavailable otherLength(ObjectName name, long length) {
         return new io.tidemark.sinks.StoreUnavailable(
                 "GetObject " + requests.where(requests.key(name)) + ": the answer announced " + length
-                        + " bytes, but had another length",
+                        + " bytes, but had a different length",
                 null);
     }
 
@@ -319,7 +319,7 @@ public final class S3Store implements ObjectStore {
         int end = leftover.id().indexOf('\n');
         if (end < 0 || !leftover.id().startsWith(requests.root())) {
             return Mono.error(
-                    () -> new InvalidName("no multipart upload of this store: " + leftover.description(), null));
+                    () -> new InvalidName("not a multipart upload of this store: " + leftover.description(), null));
         }
         return requests.abortUpload(
                 leftover.id().substring(0, end), leftover.id().substring(end + 1));

@@ -22,7 +22,7 @@ public record PartPlan(int firstBytes) {
     public PartPlan {
         if (firstBytes < LEAST_PART || firstBytes > GREATEST_PART) {
             throw new IllegalArgumentException(
-                    "parts of " + firstBytes + " bytes; allowed are " + LEAST_PART + " to " + GREATEST_PART);
+                    "parts of " + firstBytes + " bytes; the allowed range is " + LEAST_PART + " to " + GREATEST_PART);
         }
     }
 

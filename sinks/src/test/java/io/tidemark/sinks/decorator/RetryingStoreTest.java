@@ -158,7 +158,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
 
         assertThat(errors.get(0))
                 .hasMessageMatching(
-                        "delete memory:/a/b: given up after [0-9]+ attempts in [0-9]+\\.[0-9] s: reset by peer")
+                        "delete memory:/a/b: gave up after [0-9]+ attempts in [0-9]+\\.[0-9] s: reset by peer")
                 .hasCause(DOWN);
         Duration waited = pauses.stream().reduce(Duration.ZERO, Duration::plus);
         assertThat(waited).isBetween(Duration.ofMinutes(4), Duration.ofMinutes(5));

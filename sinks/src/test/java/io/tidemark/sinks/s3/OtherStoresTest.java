@@ -134,7 +134,7 @@ final class OtherStoresTest {
                 .answers(307, "TemporaryRedirect", Map.of("x-amz-bucket-region", "us-west-2")));
         assertThat(failure(put(store, SMALL)))
                 .isInstanceOf(StoreUnsuitable.class)
-                .hasMessageContaining("us-west-2, configured is eu-west-3");
+                .hasMessageContaining("us-west-2, but the configured region is eu-west-3");
     }
 
     @Test

@@ -430,7 +430,7 @@ final class S3StoreTest {
     @CsvSource({
         "403, AccessDenied, REFUSED, s3:PutObject",
         "403, AccessDenied, REFUSED, is bucket the right bucket?",
-        "400, InvalidBucketName, UNSUITABLE, spelled rightly",
+        "400, InvalidBucketName, UNSUITABLE, spelled correctly",
         "403, InvalidAccessKeyId, REFUSED, file:/etc/keys",
         "403, SignatureDoesNotMatch, REFUSED, file:/etc/keys",
         "400, ExpiredToken, UNAVAILABLE, expired",

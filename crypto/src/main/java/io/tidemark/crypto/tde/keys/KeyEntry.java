@@ -155,7 +155,7 @@ final class KeyEntry {
             digest.update(bytes, layout.wrappedKey(), cipher().keyBytes());
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
+            throw new IllegalStateException("this Java runtime has no SHA-256", e);
         }
     }
 

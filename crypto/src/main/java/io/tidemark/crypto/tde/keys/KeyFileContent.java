@@ -44,7 +44,7 @@ final class KeyFileContent {
         int left = (content.length - PrincipalKeyHeader.BYTES) % layout.bytes();
         if (left != 0 && reading == Reading.STRICT) {
             throw new DamagedTdeFile(
-                    content.length - left, "entry of " + left + " bytes, which is cut: it has " + layout.bytes());
+                    content.length - left, "entry of " + left + " bytes, which is truncated: it has " + layout.bytes());
         }
         List<KeyEntry> entries = new ArrayList<>();
         for (int at = PrincipalKeyHeader.BYTES; at + layout.bytes() <= content.length; at += layout.bytes()) {

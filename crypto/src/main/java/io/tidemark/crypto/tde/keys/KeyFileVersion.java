@@ -72,7 +72,7 @@ public enum KeyFileVersion {
             throw new UnknownTdeVersion(letters + " version " + (magic[0] & 0xFF) + " in the byte order of a big-endian"
                     + " server is not known, only " + known(letters) + " of little-endian ones");
         }
-        throw new DamagedTdeFile(offset, "no key file of pg_tde, which begins with " + letters);
+        throw new DamagedTdeFile(offset, "not a key file of pg_tde, which begins with " + letters);
     }
 
     private static String known(String letters) {
@@ -100,7 +100,7 @@ public enum KeyFileVersion {
 
         public Marker {
             if (!relations.isOf(RelationKeyFile.LETTERS) || !wal.isOf(WalKeyFile.LETTERS)) {
-                throw new IllegalArgumentException("no pair of versions: " + relations + ", " + wal);
+                throw new IllegalArgumentException("invalid pair of versions: " + relations + ", " + wal);
             }
         }
 

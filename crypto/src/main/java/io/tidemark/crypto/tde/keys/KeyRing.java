@@ -48,7 +48,7 @@ public final class KeyRing implements AutoCloseable {
     public static KeyRing read(byte[] content) {
         if (content.length % RECORD_BYTES != 0) {
             throw new MalformedKey("key ring of " + content.length + " bytes, which is not a multiple of "
-                    + RECORD_BYTES + ": it is cut, or no key ring of pg_tde");
+                    + RECORD_BYTES + ": it is truncated, or not a key ring of pg_tde");
         }
         List<KeyRingEntry> entries = new ArrayList<>();
         try {
@@ -116,7 +116,7 @@ public final class KeyRing implements AutoCloseable {
         }
         if (end == start || end == start + NAME_BYTES) {
             throw new MalformedKey(
-                    "record " + number + " of the key ring has no name that ends: no key ring of pg_tde");
+                    "record " + number + " of the key ring has an unterminated name: not a key ring of pg_tde");
         }
         int length = length(content, start + NAME_BYTES + KEY_BYTES, number);
         byte[] raw = Arrays.copyOfRange(content, start + NAME_BYTES, start + NAME_BYTES + length);
@@ -142,7 +142,7 @@ public final class KeyRing implements AutoCloseable {
             }
         }
         throw new MalformedKey("record " + number + " of the key ring has a key of " + Integer.toUnsignedString(little)
-                + " bytes, where 16 or 32 are possible");
+                + " bytes, expected 16 or 32");
     }
 
     /** Compares names without regard to the case of ASCII letters, like strcasecmp for UTF-8. */

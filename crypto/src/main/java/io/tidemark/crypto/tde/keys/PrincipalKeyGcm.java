@@ -23,7 +23,7 @@ final class PrincipalKeyGcm {
             return AesGcm.cipher(Cipher.ENCRYPT_MODE, principalKey, "a principal key", iv, associatedData)
                     .doFinal(plain);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM", e);
+            throw new IllegalStateException("this Java runtime has no AES-GCM", e);
         }
     }
 
@@ -35,7 +35,7 @@ final class PrincipalKeyGcm {
         } catch (AEADBadTagException wrongKeyOrBytes) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-GCM", e);
+            throw new IllegalStateException("this Java runtime has no AES-GCM", e);
         }
     }
 }

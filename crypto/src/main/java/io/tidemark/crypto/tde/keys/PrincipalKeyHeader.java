@@ -46,7 +46,7 @@ public final class PrincipalKeyHeader {
     /** @param letters with which the file must begin */
     static PrincipalKeyHeader read(byte[] content, String letters) {
         if (content.length < KeyFileVersion.MAGIC_BYTES) {
-            throw new DamagedTdeFile(content.length, "key file of " + content.length + " bytes, which is cut");
+            throw new DamagedTdeFile(content.length, "key file of " + content.length + " bytes, which is truncated");
         }
         KeyFileVersion version = KeyFileVersion.read(content, 0, letters);
         if (content.length < BYTES) {
@@ -163,10 +163,10 @@ public final class PrincipalKeyHeader {
 
         public Info {
             if (database < 1 || database > 0xFFFFFFFFL) {
-                throw new IllegalArgumentException("no database oid: " + database);
+                throw new IllegalArgumentException("invalid database oid: " + database);
             }
             if (provider == 0) {
-                throw new IllegalArgumentException("no key provider: 0");
+                throw new IllegalArgumentException("invalid key provider: 0");
             }
             created = created.truncatedTo(ChronoUnit.MICROS);
         }

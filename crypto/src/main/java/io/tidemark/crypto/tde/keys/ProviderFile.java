@@ -91,7 +91,7 @@ public final class ProviderFile {
     private static void requireWhole(byte[] content, int start) {
         int left = content.length - start;
         if (left < RECORD_BYTES) {
-            throw new DamagedTdeFile(start, "record of " + left + " bytes, which is cut: it has " + RECORD_BYTES);
+            throw new DamagedTdeFile(start, "record of " + left + " bytes, which is truncated: it has " + RECORD_BYTES);
         }
     }
 
@@ -329,7 +329,7 @@ public final class ProviderFile {
             implements Options {
         public KmipOptions {
             if (port < 1 || port > 65535) {
-                throw new IllegalArgumentException("no port: " + port);
+                throw new IllegalArgumentException("invalid port: " + port);
             }
         }
 

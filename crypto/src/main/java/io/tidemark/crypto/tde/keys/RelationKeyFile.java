@@ -240,7 +240,7 @@ public final class RelationKeyFile {
     public record RelationKey(long tablespace, long relation, InternalKey key) {
         public RelationKey {
             if (tablespace < 1 || tablespace > 0xFFFFFFFFL || relation < 1 || relation > 0xFFFFFFFFL) {
-                throw new IllegalArgumentException("no relation: " + tablespace + "/" + relation);
+                throw new IllegalArgumentException("invalid relation: " + tablespace + "/" + relation);
             }
         }
 

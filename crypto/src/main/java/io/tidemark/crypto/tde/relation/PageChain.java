@@ -53,7 +53,7 @@ final class PageChain implements AutoCloseable {
             aes.init(mode, new SecretKeySpec(raw, "AES"), new IvParameterSpec(new byte[BLOCK_BYTES]));
             return aes;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES-CBC", e);
+            throw new IllegalStateException("this Java runtime has no AES-CBC", e);
         } finally {
             Arrays.fill(raw, (byte) 0);
         }

@@ -103,7 +103,7 @@ public final class RelationCipher implements AutoCloseable {
 
     private static void check(long blockNumber, ByteBuffer from, ByteBuffer to) {
         if (blockNumber < 0 || blockNumber >= MOST_BLOCKS) {
-            throw new IllegalArgumentException("no block number: " + blockNumber);
+            throw new IllegalArgumentException("invalid block number: " + blockNumber);
         }
         if (from.remaining() < PAGE_BYTES || to.remaining() < PAGE_BYTES) {
             throw new IllegalArgumentException(

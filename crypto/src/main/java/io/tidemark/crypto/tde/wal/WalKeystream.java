@@ -42,7 +42,7 @@ final class WalKeystream {
             aes.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(raw, "AES"));
             return aes;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no AES", e);
+            throw new IllegalStateException("this Java runtime has no AES", e);
         } finally {
             Arrays.fill(raw, (byte) 0);
         }

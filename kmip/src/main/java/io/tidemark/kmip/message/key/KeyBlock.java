@@ -69,7 +69,7 @@ public record KeyBlock(
     public static KeyBlock read(Structure block, @Nullable KeyWrapping asked) {
         int code = block.enumeration(Tag.KEY_FORMAT_TYPE);
         KeyFormat format =
-                KeyFormat.of(code).orElseThrow(() -> MalformedMessage.of("a key of format %d is not read here", code));
+                KeyFormat.of(code).orElseThrow(() -> MalformedMessage.of("key format %d is not supported", code));
         Structure data = block.item(Tag.KEY_WRAPPING_DATA, Structure.class);
         KeyWrapping wrapping = data == null ? null : KeyWrapping.read(data);
         checkWrapping(wrapping, asked);
@@ -106,7 +106,7 @@ public record KeyBlock(
             return wrapped;
         }
         if (!(value instanceof Structure structure)) {
-            throw MalformedMessage.of("the key value of a key in clear is of type %s", value.type());
+            throw MalformedMessage.of("the value of an unwrapped key is of type %s", value.type());
         }
         boolean transparent = format == KeyFormat.TRANSPARENT_SYMMETRIC_KEY && wrapping == null;
         return transparent
@@ -129,7 +129,7 @@ public record KeyBlock(
             @Nullable CryptographicAlgorithm algorithm,
             Attributes attributes) {
         if (bytes == 0 || bytes > MOST_BYTES) {
-            throw MalformedMessage.of("a key of %d bytes; 1 to %d are read here", bytes, MOST_BYTES);
+            throw MalformedMessage.of("a key of %d bytes; 1 to %d are supported", bytes, MOST_BYTES);
         }
         if (wrapping != null) {
             return;

@@ -26,7 +26,7 @@ public record ManagedObject(ObjectType type, KeyBlock key) implements AutoClosea
         return switch (type) {
             case SYMMETRIC_KEY -> Tag.SYMMETRIC_KEY;
             case SECRET_DATA -> Tag.SECRET_DATA;
-            default -> throw MalformedMessage.of("an object of type %s, and only keys and secrets are read here", type);
+            default -> throw MalformedMessage.of("an object of type %s, and only keys and secrets are supported", type);
         };
     }
 

@@ -71,7 +71,7 @@ public record Encrypt(UniqueIdentifier id, KeyMaterial plaintext, Bytes nonce, B
         }
         ByteString used = payload.item(Tag.IV_COUNTER_NONCE, ByteString.class);
         if (used != null && !Bytes.of(used).equals(nonce)) {
-            throw new MalformedMessage("the server used another nonce than it was given");
+            throw new MalformedMessage("the server did not use the nonce that it was given");
         }
         return new Answer(Bytes.of(data), Bytes.of(tag));
     }

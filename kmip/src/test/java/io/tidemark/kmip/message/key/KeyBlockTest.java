@@ -76,7 +76,7 @@ final class KeyBlockTest {
                 block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, WRAPPING),
                 new KeyWrapping(new UniqueIdentifier("other"), WrapMode.NIST_KEY_WRAP));
         refused(
-                "of a key in clear is of type ByteString",
+                "of an unwrapped key is of type ByteString",
                 block(1, ByteString.copyOf(Tag.KEY_VALUE, KEY), 256, null),
                 null);
     }
@@ -114,7 +114,7 @@ final class KeyBlockTest {
 
     @Test
     void read_ofAnUnsupportedObject_saysWhatItIs() {
-        refused("a key of format 3 is not read here", block(3, value(clear(32)), 256, null), null);
+        refused("key format 3 is not supported", block(3, value(clear(32)), 256, null), null);
         Structure certificate = Structure.of(Tag.RESPONSE_PAYLOAD)
                 .enumeration(Tag.OBJECT_TYPE, ObjectType.CERTIFICATE.code())
                 .build();

@@ -104,7 +104,7 @@ final class AnswersTest {
                             .add(ByteString.copyOf(Tag.AUTHENTICATED_ENCRYPTION_TAG, new byte[8]))
                             .build());
             refused(
-                    "another nonce",
+                    "did not use the nonce",
                     encrypt,
                     payload("id")
                             .add(data)

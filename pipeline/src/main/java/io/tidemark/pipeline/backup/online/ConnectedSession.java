@@ -146,7 +146,7 @@ public record ConnectedSession(
     public Mono<Instant> now() {
         return sql.query("select extract(epoch from clock_timestamp()) as now")
                 .mapNotNull(result -> result.single().epoch("now"))
-                .switchIfEmpty(Mono.error(() -> new PostgresFailed("the server does not know what time it is")));
+                .switchIfEmpty(Mono.error(() -> new PostgresFailed("the server did not report its time")));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
@@ -193,8 +194,9 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
             left.stream().limit(MOST_NAMED).forEach(file -> named.add(file.toString()));
             throw new KeysFailed(
                     KeysFailed.Reason.ABSENT,
-                    left.size() + " files are encrypted, or damaged, and pg_tde has no key for them: "
-                            + String.join(", ", named) + (left.size() > MOST_NAMED ? ", …" : ""),
+                    Plural.of(left.size(), "file is", "files are")
+                            + " encrypted, or damaged, and pg_tde has no key for them: " + String.join(", ", named)
+                            + (left.size() > MOST_NAMED ? ", …" : ""),
                     "a restored server would start but could not read them: find pg_tde/*_keys as they were, or restore or drop the relations",
                     first);
         }

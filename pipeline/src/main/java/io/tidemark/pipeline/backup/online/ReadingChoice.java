@@ -60,7 +60,7 @@ public final class ReadingChoice {
     private static Optional<String> obstacle(@Nullable Path directory, @Nullable Integer maxRateKiB)
             throws IOException {
         if (maxRateKiB != null) {
-            return Optional.of("the server keeps the rate");
+            return Optional.of("the server enforces the rate limit");
         }
         if (directory == null) {
             return Optional.of("its data directory cannot be reached from here");
@@ -69,6 +69,6 @@ public final class ReadingChoice {
         String user = System.getProperty("user.name", "");
         return owner.equals(user) || user.equals("root")
                 ? Optional.empty()
-                : Optional.of("the files are of " + owner + ", not of " + user);
+                : Optional.of("the files belong to " + owner + ", not to " + user);
     }
 }

@@ -92,7 +92,7 @@ public final class StreamedPieces implements ServerPieces {
             throw new IntegrityFailed(
                     "backup " + label + " is stored, but the server says that page checksums failed, and here"
                             + " none did",
-                    "look into the server's log for the files, and take another backup");
+                    "look in the server's log for the files, and take another backup");
         }
     }
 }

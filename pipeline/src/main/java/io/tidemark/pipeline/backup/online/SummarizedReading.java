@@ -133,10 +133,10 @@ public final class SummarizedReading {
         if (parent == null) {
             throw new UnusableSummaries("a full backup reads everything");
         }
-        require(parent.node().equals(node), "the parent backup is of node " + parent.node());
+        require(parent.node().equals(node), "the parent backup is from node " + parent.node());
         require(
                 parent.timeline().equals(server.timeline()),
-                "the parent backup is of timeline " + parent.timeline().number());
+                "the parent backup is from timeline " + parent.timeline().number());
         require(!start.isBefore(parent.stop().lsn()), "the server has made no restartpoint since the parent backup");
         return parent;
     }

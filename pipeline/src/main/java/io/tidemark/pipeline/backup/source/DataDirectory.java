@@ -80,7 +80,7 @@ public record DataDirectory(
         if (!control.state().isShutDown()) {
             throw new RefusedForSafety(
                     root + " was not shut down cleanly: pg_control says '" + control.state() + "'",
-                    "if this is the server's own directory and no copy of it, start the server and stop it with pg_ctl stop -m fast;"
+                    "if this is the server's own directory and not a copy of it, start the server and stop it with pg_ctl stop -m fast;"
                             + " a copy that is started takes part in what the server does");
         }
         for (String name : new String[] {"backup_label", "tablespace_map"}) {
@@ -137,7 +137,7 @@ public record DataDirectory(
         };
         if (!agree) {
             throw new IntegrityFailed(
-                    root + ": PG_VERSION says " + postgres + ", the control file is of version " + control.version());
+                    root + ": PG_VERSION says " + postgres + ", the control file has version " + control.version());
         }
     }
 
@@ -170,7 +170,7 @@ public record DataDirectory(
         if (!Files.isDirectory(content)) {
             throw new RefusedForSafety(
                     "tablespace " + name + ": " + location + " has no " + versionDirectory,
-                    "is a file system not mounted?");
+                    "is its file system mounted?");
         }
         boolean inside = location.startsWith(root) && !location.equals(root);
         return new TablespaceSource(

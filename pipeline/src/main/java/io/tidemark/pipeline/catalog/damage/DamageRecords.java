@@ -141,7 +141,8 @@ public record DamageRecords(SealedObjects objects, SystemIdentifier system) {
                 .any(stored -> stored)
                 .flatMap(stored -> stored
                         ? Mono.empty()
-                        : Mono.error(new Busy("other processes record findings about " + object + " at this moment")));
+                        : Mono.error(
+                                new Busy("other processes are recording findings about " + object + " right now")));
     }
 
     /** Returns the damage; empty if the record says that the object is sound. Later versions may add fields. */

@@ -90,7 +90,7 @@ public record VerifiedTimes(SealedObjects objects, SystemIdentifier system) {
                 return;
             }
         }
-        throw new Busy("other runs of verify store their lists at this moment");
+        throw new Busy("other runs of verify are storing their lists right now");
     }
 
     /** Returns the lists that newer ones have replaced. One of them is left out, because another run may be reading it. */

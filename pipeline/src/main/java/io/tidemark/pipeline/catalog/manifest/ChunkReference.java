@@ -20,7 +20,7 @@ public record ChunkReference(int pack, long offset, int storedLength, int length
 
     public ChunkReference {
         if (pack < 1 || pack > 99_999_999) {
-            throw new IllegalArgumentException("no pack number: " + pack);
+            throw new IllegalArgumentException("invalid pack number: " + pack);
         }
         if (length < 1 || length > MAX_LAYOUT_BYTES) {
             throw new IllegalArgumentException("chunk of " + length + " bytes");

@@ -26,13 +26,13 @@ public record ClusterFacts(
         int checksumVersion) {
     public ClusterFacts {
         if (blockSize < 1024 || blockSize > 32_768 || Integer.bitCount(blockSize) != 1) {
-            throw new IllegalArgumentException("no block size: " + blockSize);
+            throw new IllegalArgumentException("invalid block size: " + blockSize);
         }
         if (walBlockSize < 1024 || walBlockSize > 65_536 || Integer.bitCount(walBlockSize) != 1) {
-            throw new IllegalArgumentException("no WAL block size: " + walBlockSize);
+            throw new IllegalArgumentException("invalid WAL block size: " + walBlockSize);
         }
         if (relationSegmentBlocks < 1 || checksumVersion < 0) {
-            throw new IllegalArgumentException("no cluster: relation segments of " + relationSegmentBlocks
+            throw new IllegalArgumentException("invalid cluster: relation segments of " + relationSegmentBlocks
                     + " blocks, checksum version " + checksumVersion);
         }
     }

@@ -22,14 +22,14 @@ public record FileMode(int bits) {
 
     public FileMode {
         if (bits < 0 || bits > 07777) {
-            throw new IllegalArgumentException("no file mode: " + bits);
+            throw new IllegalArgumentException("not a file mode: " + bits);
         }
     }
 
     /** Parses four octal digits. */
     public static FileMode parse(String text) {
         if (!text.matches("[0-7]{4}")) {
-            throw new IllegalArgumentException("no file mode: '" + text + "', expected such as 0600");
+            throw new IllegalArgumentException("not a file mode: '" + text + "', expected a mode such as 0600");
         }
         return new FileMode(Integer.parseInt(text, 8));
     }

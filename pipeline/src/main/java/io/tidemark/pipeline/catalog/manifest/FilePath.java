@@ -18,7 +18,7 @@ public final class FilePath implements Comparable<FilePath> {
         String fault = faultOf(raw);
         if (!fault.isEmpty()) {
             throw new IllegalArgumentException(
-                    "no path below the data directory: '" + PathBytes.escape(raw) + "' " + fault);
+                    "not a path below the data directory: '" + PathBytes.escape(raw) + "' " + fault);
         }
     }
 
@@ -42,7 +42,7 @@ public final class FilePath implements Comparable<FilePath> {
         try {
             raw = PathBytes.unescape(escaped);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("no path: '" + escaped + "' is " + e.getMessage(), e);
+            throw new IllegalArgumentException("not a path: '" + escaped + "' is " + e.getMessage(), e);
         }
         return new FilePath(raw);
     }

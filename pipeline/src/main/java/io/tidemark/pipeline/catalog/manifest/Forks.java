@@ -15,7 +15,7 @@ final class Forks {
                 return fork;
             }
         }
-        throw new IllegalArgumentException("no relation fork: '" + word + "'");
+        throw new IllegalArgumentException("not a relation fork: '" + word + "'");
     }
 
     static String word(ForkNumber fork) {

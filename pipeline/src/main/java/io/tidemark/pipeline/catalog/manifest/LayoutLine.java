@@ -70,7 +70,7 @@ public final class LayoutLine {
             }
             return layout;
         } catch (IOException | IllegalStateException | ArithmeticException e) {
-            throw new IllegalArgumentException("no layout: " + e.getMessage(), e);
+            throw new IllegalArgumentException("not a layout: " + e.getMessage(), e);
         }
     }
 
@@ -83,7 +83,7 @@ public final class LayoutLine {
         try (JsonReader in = JsonTree.reader(ByteBuffer.wrap(line))) {
             in.beginObject();
             if (!in.nextName().equals("chunks")) {
-                throw new IllegalArgumentException("no layout: it does not begin with its chunks");
+                throw new IllegalArgumentException("not a layout: it does not begin with its chunks");
             }
             return chunks(in).stream()
                     .filter(LayoutChunk.Stored.class::isInstance)
@@ -91,7 +91,7 @@ public final class LayoutLine {
                     .collect(Collectors.groupingBy(
                             ChunkReference::pack, Collectors.summingLong(ChunkReference::storedLength)));
         } catch (IOException | IllegalStateException | ArithmeticException e) {
-            throw new IllegalArgumentException("no layout: " + e.getMessage(), e);
+            throw new IllegalArgumentException("not a layout: " + e.getMessage(), e);
         }
     }
 

@@ -16,11 +16,11 @@ public final class LinkTarget {
     private LinkTarget(byte[] raw) {
         this.raw = raw;
         if (raw.length == 0 || raw.length > PathBytes.MAX_BYTES) {
-            throw new IllegalArgumentException("no link target: " + raw.length + " bytes");
+            throw new IllegalArgumentException("not a link target: " + raw.length + " bytes");
         }
         for (byte b : raw) {
             if (b == 0) {
-                throw new IllegalArgumentException("no link target: '" + PathBytes.escape(raw) + "' has a NUL");
+                throw new IllegalArgumentException("not a link target: '" + PathBytes.escape(raw) + "' has a NUL");
             }
         }
     }
@@ -56,7 +56,7 @@ public final class LinkTarget {
         try {
             return new LinkTarget(PathBytes.unescape(escaped));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("no link target: '" + escaped + "': " + e.getMessage(), e);
+            throw new IllegalArgumentException("not a link target: '" + escaped + "': " + e.getMessage(), e);
         }
     }
 

@@ -195,7 +195,7 @@ public sealed interface ManifestLine {
     record Pack(int number, BackupLabel label, long objectLength) implements ManifestLine {
         public Pack {
             if (number < 1 || number > 99_999_999 || objectLength < 1) {
-                throw new IllegalArgumentException("no pack: number " + number + " of " + objectLength + " bytes");
+                throw new IllegalArgumentException("invalid pack: number " + number + " of " + objectLength + " bytes");
             }
         }
 
@@ -215,7 +215,7 @@ public sealed interface ManifestLine {
             long oid, LinkTarget location, @Nullable FilePath inside, FileMode mode) implements ManifestLine {
         public Tablespace {
             if (oid < 1 || oid > 0xFFFFFFFFL) {
-                throw new IllegalArgumentException("no tablespace oid: " + oid);
+                throw new IllegalArgumentException("invalid tablespace oid: " + oid);
             }
             if (!location.isAbsolute()) {
                 throw new IllegalArgumentException("tablespace " + oid + " at relative location '" + location + "'");

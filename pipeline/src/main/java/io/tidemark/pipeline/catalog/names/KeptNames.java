@@ -98,7 +98,7 @@ final class KeptNames {
                         CatalogRowJson.read(json)));
             });
         } catch (RuntimeException other) {
-            throw new IllegalArgumentException("no names: " + other.getMessage(), other);
+            throw new IllegalArgumentException("not a list of names: " + other.getMessage(), other);
         }
         return names;
     }

@@ -44,7 +44,7 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
     private void ofServer(ProbeReport report, String where, List<CertificateFacts> chain, String more) {
         chain.forEach(facts -> warnIfExpiring(report, where + "the server's certificate ", facts));
         if (!chain.isEmpty() && chain.stream().noneMatch(this::isExpiring)) {
-            report.ok(where + "the server's certificate is good for " + days(chain.get(0)) + more);
+            report.ok(where + "the server's certificate is valid for " + days(chain.get(0)) + more);
         }
     }
 
@@ -52,9 +52,8 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
         if (token instanceof VaultReport.Unknown unknown) {
             return Finding.skipped(
                     probe,
-                    ours + "may not say how long it is good: " + unknown.why(),
-                    "let its policy allow read on auth/token/lookup-self, as Vault's default policy does; where no key"
-                            + " comes either, it has expired");
+                    ours + "is not allowed to report how long it is valid: " + unknown.why(),
+                    "let its policy allow read on auth/token/lookup-self, as Vault's default policy does; if no key can be fetched either, it has expired");
         }
         if (!(token instanceof VaultReport.Expiring expiring)) {
             return Finding.ok(probe, ours + "does not expire");
@@ -65,9 +64,8 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
                 ? Finding.warning(
                         probe,
                         ours + "expires in " + words(expiring.left()) + ", and nobody has renewed it",
-                        "run `vault token renew`, or put another token into its file, which is read for each request; does"
-                                + " the agent run that should renew it?")
-                : Finding.ok(probe, ours + "is good for " + words(expiring.left()));
+                        "run `vault token renew`, or put another token into its file, which is read for each request; is the agent that should renew it running?")
+                : Finding.ok(probe, ours + "is valid for " + words(expiring.left()));
     }
 
     private static String words(Duration left) {
@@ -112,7 +110,7 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
                             + (facts.left(clock.instant()).isNegative()
                                     ? "expired at " + facts.notAfter()
                                     : "expires in " + days(facts)),
-                    "renew it in time: files that change are read again, nothing has to be restarted");
+                    "renew it in time: changed files are read again, so no restart is needed");
         }
     }
 

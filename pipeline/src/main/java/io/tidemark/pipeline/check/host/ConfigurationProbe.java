@@ -39,8 +39,8 @@ public record ConfigurationProbe(
             report.fail(
                     FailureKind.USAGE,
                     "backups are scheduled in cluster." + cluster.name()
-                            + ".backup, and no service of this user takes them",
-                    "start the service (deploy/systemd/tidemark.service), or remove the schedule and run"
+                            + ".backup, but this user has no service running to take them",
+                    "start the service (systemctl enable --now tidemark), or remove the schedule and run"
                             + " `tidemark backup` from cron");
         }
     }

@@ -87,15 +87,16 @@ public record DataDirectoryProbe(
         if (state != null && served != null && served != known.systemIdentifier()) {
             report.fail(
                     FailureKind.INTEGRITY,
-                    directory + " is of system " + ours + ", the server at " + state.where() + " of system "
+                    directory + " belongs to system " + ours + ", but the server at " + state.where() + " to system "
                             + Long.toUnsignedString(served),
-                    "connection and data-directory of cluster." + cluster.name() + " must be of one cluster");
+                    "connection and data-directory of cluster." + cluster.name() + " must refer to the same cluster");
             return;
         }
         String said = state == null ? null : state.setting("data_directory").orElse(null);
         if (said != null && isElsewhere(directory, Path.of(said))) {
             report.warn(
-                    "the server's data directory is " + said + ", configured is " + directory + " of the same system",
+                    "the server's data directory is " + said + ", but the configuration names " + directory
+                            + ", of the same system",
                     "cluster." + cluster.name() + ".data-directory: " + said);
             return;
         }
@@ -117,8 +118,8 @@ public record DataDirectoryProbe(
             report.warn(
                     "it belongs to " + owner + ", and check runs as " + user
                             + ": so check cannot tell whether PostgreSQL can run Tidemark",
-                    "run check as " + owner + ", as whom PostgreSQL runs archive_command: runuser -u "
-                            + ShellWord.of(owner) + " -- tidemark check");
+                    "run check as " + owner + ", the user that runs archive_command: runuser -u " + ShellWord.of(owner)
+                            + " -- tidemark check");
         }
     }
 

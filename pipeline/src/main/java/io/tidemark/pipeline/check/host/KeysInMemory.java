@@ -43,8 +43,8 @@ final class KeysInMemory {
         }
         return Optional.of(Finding.warning(
                 probe,
-                "the server may lock " + limit + " bytes of memory, and pg_tde needs " + least
-                        + " at least: \"could not mlock principal key cache entry\"",
+                "the server may lock " + limit + " bytes of memory, but pg_tde needs at least " + least
+                        + ": \"could not mlock principal key cache entry\"",
                 "LimitMEMLOCK=8M in its systemd unit, --ulimit memlock=8388608 for its container; then restart it"));
     }
 

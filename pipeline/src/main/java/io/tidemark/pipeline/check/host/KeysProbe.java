@@ -46,7 +46,7 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
                 report.warn(
                         "keys.recipients is empty: `tidemark keys rotate` does not know which keys may open the"
                                 + " keyset",
-                        "list the providers and the recovery key's public half under keys.recipients");
+                        "list the providers and the public recovery key under keys.recipients");
             } else {
                 report.ok(count + (count == 1 ? " recipient is" : " recipients are") + " configured");
             }
@@ -98,7 +98,7 @@ public record KeysProbe(KeySettings settings, ConfiguredKeys keys) implements Pr
             } else {
                 report.fail(
                         FailureKind.KEYS,
-                        text + " decrypts to something else than was encrypted",
+                        text + " does not decrypt to what was encrypted",
                         "the server is broken: do not encrypt under its keys");
             }
         }

@@ -46,6 +46,6 @@ final class LeftTarget {
                                 + last.keySet().stream()
                                         .map(name -> "ALTER SYSTEM RESET " + name + ";")
                                         .collect(Collectors.joining(" "))
-                        : "take these lines out"));
+                        : "remove these lines"));
     }
 }

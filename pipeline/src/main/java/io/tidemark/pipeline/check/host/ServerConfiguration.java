@@ -127,7 +127,7 @@ public final class ServerConfiguration {
                 }
             }
         } else if (!how.equals("include_if_exists") && Files.notExists(named)) {
-            faults.add(new Fault(where, named + " does not exist", "make it, or take the line out"));
+            faults.add(new Fault(where, named + " does not exist", "create it, or remove the line"));
         } else {
             include(named, where);
         }
@@ -135,7 +135,7 @@ public final class ServerConfiguration {
 
     private void include(Path file, String where) throws IOException {
         if (open.contains(file)) {
-            faults.add(new Fault(where, file + " includes itself", "take the line out"));
+            faults.add(new Fault(where, file + " includes itself", "remove the line"));
         } else if (!known.contains(file)) {
             add(file);
         }
@@ -156,7 +156,7 @@ public final class ServerConfiguration {
     private static String copied(String latin1) {
         String text = new String(latin1.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         Optional<String> stray = StrayCharacter.in(text);
-        return stray.map(found -> ": it has " + found + ", as text from a web page has it")
+        return stray.map(found -> ": it has " + found + ", as is common in text copied from a web page")
                 .orElse("");
     }
 }

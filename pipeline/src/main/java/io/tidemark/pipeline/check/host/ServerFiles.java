@@ -52,7 +52,7 @@ final class ServerFiles {
                         probe,
                         FailureKind.USAGE,
                         entry.where() + ": no such setting: " + entry.name() + NO_START,
-                        "take the line out; " + meant));
+                        "remove the line; " + meant));
             }
         }
         return findings;

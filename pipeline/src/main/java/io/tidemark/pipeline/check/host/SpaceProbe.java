@@ -43,7 +43,7 @@ public record SpaceProbe(String what, Path directory, Mono<Need> need) implement
         try {
             return Files.isDirectory(directory)
                     ? judged(Space.of(directory), wanted)
-                    : Finding.skipped(NAME, what + ": " + directory + " is not on this machine, or not there");
+                    : Finding.skipped(NAME, what + ": " + directory + " is not on this machine, or does not exist");
         } catch (IOException failure) {
             return Finding.skipped(NAME, what + ": " + directory + ": " + SystemWords.of(failure));
         }

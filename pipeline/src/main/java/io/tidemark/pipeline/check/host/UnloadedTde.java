@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.host;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -45,9 +46,10 @@ final class UnloadedTde {
                 : Optional.of(Finding.failed(
                         probe,
                         FailureKind.INTEGRITY,
-                        "the server runs WITHOUT pg_tde, which has keys for " + there.size() + " relations here, "
+                        "the server runs WITHOUT pg_tde, which has keys for " + Plural.of(there.size(), "relation")
+                                + " here, "
                                 + there.get(0)
-                                + " first: it reads noise there, and everything that it writes there is lost",
+                                + " first: it reads garbage from them, and everything that it writes there is lost",
                         "stop the server, add pg_tde to " + LIBRARIES + ", `tidemark tde checksums "
                                 + ShellWord.of(dataDirectory) + "`, then start it"));
     }

@@ -35,7 +35,7 @@ final class OlderGaps {
                             checked + ": timeline " + timeline.timeline().number() + " lacks " + segments
                                     + (segments == 1 ? " WAL segment, " : " WAL segments, the first is ")
                                     + gaps.get(0).first() + ": no restore from an earlier backup gets past it",
-                            "only moments between that segment and the next backup are lost. tidemark copy --to "
+                            "only the time between that segment and the next backup is lost. tidemark copy --to "
                                     + checked.name() + " brings the segments if another repository has them"));
                 }
             }

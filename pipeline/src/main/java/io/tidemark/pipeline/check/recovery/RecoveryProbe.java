@@ -90,8 +90,7 @@ public record RecoveryProbe(
         List<WalSegmentName> missing = span == null ? List.of() : span.missing();
         if (span == null || span.until() == null) {
             report.warn(
-                    checked
-                            + " has no backup from which a restore of this cluster could begin: WAL alone restores nothing",
+                    checked + " has no backup of this cluster to restore from: WAL alone cannot be restored",
                     "tidemark backup");
         } else if (missing.isEmpty()) {
             report.add(whole(report.probe(), checked, span));
@@ -102,10 +101,10 @@ public record RecoveryProbe(
             (spare ? report.changing(Finding::asWarning) : report)
                     .fail(
                             FailureKind.INTEGRITY,
-                            checked + ": no restore gets beyond " + at(span.until()) + ", for WAL is "
+                            checked + ": no restore gets beyond " + at(span.until()) + ", because WAL is "
                                     + (isCorrupt(info, missing.get(0)) ? "corrupt: " : "missing: ")
                                     + OlderGaps.named(info, missing.get(0))
-                                    + (missing.size() > 1 ? ", and more behind that" : ""),
+                                    + (missing.size() > 1 ? ", and more after that" : ""),
                             "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
                                     + " for the missing segments: tidemark copy --to " + checked.name()
                                     + " brings what another repository has; tidemark archive-push stores one that is still in pg_wal");
@@ -131,7 +130,7 @@ public record RecoveryProbe(
                         probe,
                         text + ", and should be at most " + WaitingWal.time(allowed) + " old",
                         "tidemark backup; find out why none was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
-                                + " mail). Where backups are to be rarer: cluster." + cluster.name()
+                                + " mail). If backups are meant to be less frequent, set cluster." + cluster.name()
                                 + ".backup.max-age");
         return finding.with(Map.of("backupAgeSeconds", age.toSeconds(), "backupMaxAgeSeconds", allowed.toSeconds()));
     }

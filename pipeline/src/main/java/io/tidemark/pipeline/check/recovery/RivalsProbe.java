@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * follow. */
 public record RivalsProbe(CheckedRepository checked) implements Probe {
     private static final String HINT =
-            "a server was set back in time, as by a snapshot of its machine, or two servers archive one timeline. Find out whose"
+            "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out whose"
                     + " rows are right: tidemark restore --dry-run shows both branches, and restores either one, whole, with --branch. A"
                     + " server whose WAL is refused archives again once it is promoted to a new timeline; then take a backup of it."
                     + " Delete nothing: both are needed to compare";
@@ -57,7 +57,7 @@ public record RivalsProbe(CheckedRepository checked) implements Probe {
             if (others > 0 && system.rivalWal().isEmpty()) {
                 report.warn(
                         checked + ": " + others + " files under " + system.system()
-                                + "/rival/, none of them a segment, came with other content than the one stored under their name",
+                                + "/rival/, none of them a segment, differ from the file that is stored under their name",
                         HINT);
             }
         }

@@ -126,7 +126,7 @@ public record SynchronousProbe(
                         .single()
                         .text("file")));
         if (await(streamed.cover(segment, size)).end().isAfter(message) || await(streamed.isArchived(segment))) {
-            report.ok("a commit has returned only after " + repository + " had it");
+            report.ok("a commit returned only after " + repository + " had it");
         } else {
             report.fail(
                     FailureKind.POSTGRES,

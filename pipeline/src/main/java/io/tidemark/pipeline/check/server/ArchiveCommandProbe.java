@@ -22,7 +22,7 @@ record ArchiveCommandProbe(ExpectedCommand expected) {
         String command = server.setting(NAME).orElse("");
         if (command.equals("(disabled)")) {
             return List.of(
-                    Finding.skipped(NAME, "the server does not tell it while archive_mode is off", expected.sql()));
+                    Finding.skipped(NAME, "the server does not report it while archive_mode is off", expected.sql()));
         }
         if (command.isBlank()) {
             return List.of(failed("empty: nothing is archived, and WAL stays in pg_wal until the disk is full"));
@@ -39,7 +39,7 @@ record ArchiveCommandProbe(ExpectedCommand expected) {
                         NAME,
                         FailureKind.USAGE,
                         quoted(command) + " archives elsewhere, not with Tidemark",
-                        expected.sql() + " (the present tool then gets no further WAL, and can restore nothing later)"))
+                        expected.sql() + " (the current tool then gets no further WAL, and can restore nothing later)"))
                 : compared(command, called);
     }
 
@@ -51,7 +51,7 @@ record ArchiveCommandProbe(ExpectedCommand expected) {
         List<Finding> findings = new ArrayList<>();
         String cluster = called.cluster();
         if (cluster != null && !cluster.equals(expected.cluster())) {
-            findings.add(failed(quoted(command) + " archives as cluster \"" + cluster + "\", checked is \""
+            findings.add(failed(quoted(command) + " archives as cluster \"" + cluster + "\", but this check is for \""
                     + expected.cluster() + "\""));
         }
         String configuration = requireNonNullElse(called.configuration(), DEFAULT_CONFIGURATION);
@@ -63,7 +63,7 @@ record ArchiveCommandProbe(ExpectedCommand expected) {
         if (!isSame(expected.launcher(), Path.of(called.launcher()))) {
             findings.add(Finding.warning(
                     NAME,
-                    "it runs " + called.launcher() + ", this check is of " + expected.launcher(),
+                    "it runs " + called.launcher() + ", but this check runs " + expected.launcher(),
                     "run check with the Tidemark that the server runs, or: " + expected.sql()));
         }
         return findings.isEmpty() ? List.of(Finding.ok(NAME, command)) : findings;

@@ -79,7 +79,7 @@ public record ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, 
             Optional<Duration> lasts,
             Instant now) {
         WaitingWal queue = waiting.orElse(WaitingWal.NONE);
-        String queued = waiting.map(wal -> wal.words(now)).orElse("what waits is not known")
+        String queued = waiting.map(wal -> wal.words(now)).orElse("the number of waiting files is not known")
                 + lasts.map(time -> "; the disk of pg_wal has " + WaitingWal.size(freeBytes.orElse(0L))
                                 + " free, enough for " + WaitingWal.time(time) + " at this pace")
                         .orElse("");
@@ -89,7 +89,7 @@ public record ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, 
                     NAME,
                     FailureKind.POSTGRES,
                     archiver.get().words() + "; " + queued,
-                    "the server's log has what archive_command said; WAL stays in pg_wal until it works again");
+                    "the server's log has the output of archive_command; WAL stays in pg_wal until it works again");
         }
         Duration age = queue.age(now);
         boolean fillsUp = lasts.filter(time -> time.compareTo(DISK_LASTS) < 0).isPresent()
@@ -99,15 +99,15 @@ public record ArchiverProbe(Mono<ServerState> server, Mono<WaitingWal> waiting, 
                     NAME,
                     FailureKind.POSTGRES,
                     text,
-                    "archiving does not keep up: `tidemark daemon status` shows how fast each repository takes files. If the disk fills"
+                    "archiving is not keeping up: `tidemark daemon status` shows how fast each repository takes files. If the disk fills"
                             + " up, enlarge it or move other files away; never delete anything in pg_wal by hand");
         }
         return queue.files() > MANY_FILES || age.compareTo(LONG) > 0
                 ? Finding.warning(
                         NAME,
                         text,
-                        "look again in some minutes: if fewer files wait then, the archiver is catching up; if not, `tidemark daemon"
-                                + " status` shows what holds it up")
+                        "check again in a few minutes: if fewer files are waiting then, the archiver is catching up; if not, `tidemark daemon"
+                                + " status` shows what is holding it up")
                 : Finding.ok(NAME, text);
     }
 }

@@ -106,7 +106,7 @@ final class CommandLint {
         if (command.contains("%" + wanted) && !replaced.contains(wanted)) {
             faults.add("%" + wanted + " means a percent sign and a letter to PostgreSQL: write " + wanted);
         } else if (!replaced.contains(wanted)) {
-            faults.add(wanted + " is missing: without it the command does not learn which file is meant");
+            faults.add(wanted + " is missing: without it the command does not know which file to process");
         }
     }
 

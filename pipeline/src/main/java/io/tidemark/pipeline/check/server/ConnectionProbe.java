@@ -39,8 +39,7 @@ public record ConnectionProbe(ClusterSettings cluster, Mono<ServerState> server)
             return Finding.warning(
                     NAME,
                     reached + ": this version of Tidemark knows " + KnownPostgres.RANGE
-                            + ". It archives the server's WAL, but verifies only what is written as in those: the headers of"
-                            + " pages, and records up to the first of another form. It takes no base backup",
+                            + ". It archives the server's WAL, but verifies only what has a known format: page headers, and records up to the first unknown one. It takes no base backup",
                     "upgrade Tidemark");
         }
         return Finding.ok(NAME, reached + (state.isStandby() ? ", a standby" : ""));
@@ -54,6 +53,6 @@ public record ConnectionProbe(ClusterSettings cluster, Mono<ServerState> server)
         return notLetIn
                 ? setting + ": host=/var/run/postgresql user=tidemark dbname=postgres; the role: "
                         + RoleSql.whole("tidemark", "postgres")
-                : "check " + setting + ": it says where the server is, as whom to connect, and with which files";
+                : "check " + setting + ": it says where the server is, which role to connect as, and with which files";
     }
 }

@@ -37,8 +37,8 @@ public record ReplicationProbe(ServerAccess access, Mono<ServerState> server) im
             return Finding.failed(
                     NAME,
                     FailureKind.POSTGRES,
-                    "it leads to system " + Long.toUnsignedString(system.systemIdentifier()) + ", SQL to system "
-                            + Long.toUnsignedString(known),
+                    "it reaches system " + Long.toUnsignedString(system.systemIdentifier())
+                            + ", but the SQL connection reaches system " + Long.toUnsignedString(known),
                     "is there a pooler or a load balancer in between? Connect to the server itself");
         }
         return Finding.ok(

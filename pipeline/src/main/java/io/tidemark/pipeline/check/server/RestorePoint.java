@@ -48,7 +48,7 @@ record RestorePoint(String name, WalSegmentName segment, WalSegmentSize size) {
                 return new RestorePoint(name, WalSegmentName.of(timeline, end.plus(-1), size), size);
             }
         }
-        throw new PostgresFailed("no restore point of " + ATTEMPTS + " lies on one page of WAL");
+        throw new PostgresFailed("no restore point of " + ATTEMPTS + " fits on one page of WAL");
     }
 
     static boolean isOnOnePage(Lsn end) {

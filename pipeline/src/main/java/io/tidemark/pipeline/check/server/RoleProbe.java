@@ -23,7 +23,7 @@ final class RoleProbe {
         if (server.may(Grant.SUPERUSER)) {
             return List.of(Finding.ok(
                     name,
-                    role + " is a superuser, which is more than Tidemark needs. A role of its own: "
+                    role + " is a superuser, which is more than Tidemark needs. To create a dedicated role: "
                             + RoleSql.whole("tidemark", server.database())));
         }
         List<Finding> findings = new ArrayList<>();
@@ -31,7 +31,7 @@ final class RoleProbe {
             findings.add(Finding.failed(
                     name,
                     FailureKind.POSTGRES,
-                    role + " lacks REPLICATION, without which there is no base backup",
+                    role + " lacks REPLICATION, which base backups need",
                     RoleSql.missing(server.role(), server.database(), EnumSet.of(Grant.REPLICATION))));
         }
         Set<Grant> lacking = EnumSet.copyOf(FOR_CHECK);
@@ -39,7 +39,7 @@ final class RoleProbe {
         if (!lacking.isEmpty()) {
             findings.add(Finding.warning(
                     name,
-                    role + " lacks " + words(lacking) + ", without which check can examine less",
+                    role + " lacks " + words(lacking) + ", so check cannot examine everything",
                     RoleSql.missing(server.role(), server.database(), lacking)));
         }
         if (findings.isEmpty()) {

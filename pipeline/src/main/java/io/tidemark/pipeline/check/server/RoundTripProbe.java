@@ -140,12 +140,12 @@ public record RoundTripProbe(
                     RoleSql.missing(state.role(), state.database(), lacking));
         }
         if (state.systemIdentifier() == null) {
-            return skipped("the server does not tell its system identifier", "run check as a role with pg_monitor");
+            return skipped("the server does not report its system identifier", "run check as a role with pg_monitor");
         }
         if (state.archiver().isFailing()) {
             return skipped(
                     "no segment was switched: archiving fails, and pg_wal would only grow",
-                    "check again when archiving works; the line of the archiver says what is wrong");
+                    "check again when archiving works; the \"archiver\" line says what is wrong");
         }
         return mode == Mode.DRY_RUN
                 ? Optional.of(Finding.skipped(
@@ -212,10 +212,10 @@ public record RoundTripProbe(
         return Finding.failed(
                 NAME,
                 last.isFailing() ? FailureKind.POSTGRES : FailureKind.DEADLINE,
-                "WAL segment " + point.segment() + ", just switched, did not come into " + repository + "; "
+                "WAL segment " + point.segment() + ", just switched, did not arrive in " + repository + "; "
                         + last.words(),
                 last.isFailing()
-                        ? "the server's log has what archive_command said"
+                        ? "the server's log has the output of archive_command"
                         : "does archive_command use this repository? Is the archiver behind? To wait longer: --timeout");
     }
 
@@ -227,7 +227,7 @@ public record RoundTripProbe(
         if (name == null) {
             return;
         }
-        String came = "WAL segment " + point.segment() + ", just switched, came into repository \"" + repository.name()
+        String came = "WAL segment " + point.segment() + ", just switched, arrived in repository \"" + repository.name()
                 + "\"";
         if (StoredFile.isAsFound(name)) {
             // Another probe reports that the segment must be converted.

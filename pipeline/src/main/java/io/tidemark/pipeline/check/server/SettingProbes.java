@@ -72,8 +72,7 @@ public final class SettingProbes {
                 ? Finding.warning(
                         name,
                         "a standby that replays " + delay / 1000
-                                + " s late (recovery_min_apply_delay): a backup of it begins with data that is so"
-                                + " old, and waits so long for its WAL",
+                                + " s late (recovery_min_apply_delay): a backup of it begins with data that old, and waits that long for its WAL",
                         "back up the primary, or a standby without delay")
                 : Finding.ok(name, "a standby without delay");
     }
@@ -88,7 +87,7 @@ public final class SettingProbes {
                 name,
                 "the server's clock is " + ahead.abs().toSeconds() + " s "
                         + (ahead.isNegative() ? "behind" : "ahead of") + " this host's",
-                "synchronise both (chronyc tracking, timedatectl): a restore to a time goes by the server's clock");
+                "synchronise both (chronyc tracking, timedatectl): point-in-time recovery uses the server's clock");
     }
 
     static Finding archiveMode(String name, ServerState server) {
@@ -149,7 +148,7 @@ public final class SettingProbes {
         return seconds > 3600
                 ? Finding.warning(
                         name,
-                        seconds + " s: on a quiet server, changes may wait so long until they are archived",
+                        seconds + " s: on a quiet server, changes may wait that long to be archived",
                         "ALTER SYSTEM SET archive_timeout = '60s'" + RELOAD)
                 : Finding.ok(name, seconds + " s");
     }

@@ -73,8 +73,8 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                             await(connection.query(DATABASES)).rows().forEach(row -> names.add(text(row, "datname"))));
             names.stream().limit(MOST_DATABASES).forEach(name -> examineDatabase(report, name));
             if (names.size() > MOST_DATABASES) {
-                report.skip(names.size() - MOST_DATABASES + " databases more than " + MOST_DATABASES
-                        + " were not looked at");
+                report.skip(names.size() - MOST_DATABASES + " databases beyond the first " + MOST_DATABASES
+                        + " were not checked");
             }
         });
     }

@@ -48,7 +48,7 @@ public record AbsenceProbe(Mono<SystemIdentifier> system, CheckedRepository chec
             report.fail(
                     FailureKind.STORE,
                     checked + ": the store answers \"access denied\" for a segment that does not exist (" + name
-                            + "). So archive-get cannot tell where the archive ends, and a recovery would wait there for ever: "
+                            + "). So archive-get cannot tell where the archive ends, and a recovery would wait there forever: "
                             + String.valueOf(refused.getMessage())
                                     .lines()
                                     .findFirst()
@@ -63,7 +63,7 @@ public record AbsenceProbe(Mono<SystemIdentifier> system, CheckedRepository chec
         return bucket.s3().endpoint() == null
                 ? allow + "; deploy/policies/restore.json has the statement"
                 : allow
-                        + ", in its own policy (MinIO) or in the bucket's (Ceph). A condition on s3:prefix must take in "
+                        + ", in its own policy (MinIO) or in the bucket's (Ceph). A condition on s3:prefix must include "
                         + repository.store().location();
     }
 }

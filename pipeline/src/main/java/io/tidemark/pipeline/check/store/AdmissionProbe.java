@@ -20,7 +20,7 @@ public record AdmissionProbe(Mono<SystemIdentifier> system, List<CheckedReposito
     public void examine(ProbeReport report) {
         SystemIdentifier known = Probe.known(system).orElse(null);
         if (known == null) {
-            report.skip("no server and no data directory say which system this is");
+            report.skip("neither a server nor a data directory identifies the system");
             return;
         }
         for (CheckedRepository repository : repositories) {

@@ -47,7 +47,7 @@ public record CheckedRepository(
     public void examine(ProbeReport report, BiConsumer<ProbeReport, Repository> steps) {
         try (Repository repository = Probe.known(opening).orElse(null)) {
             if (repository == null) {
-                report.skip(this + " does not open");
+                report.skip(this + " cannot be opened");
                 return;
             }
             ProbeReport weighing = report.changing(this::weighed);

@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.util.List;
 
@@ -43,13 +44,15 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
                             + (findings.size() == 1
                                     ? ""
                                     : "; and " + (findings.size() - 1) + " more objects are corrupt or missing"),
-                    "take a new backup now (tidemark backup). tidemark verify says what is affected, and with --repair it takes sound objects from another repository");
+                    "take a new backup now (tidemark backup). tidemark verify says what is affected, and with --repair it takes intact objects from another repository");
         }
     }
 
     private void ofBackup(ProbeReport report, Repository repository, Inventory system, Backup backup) {
         if (backup.state() == State.UNREADABLE) {
-            broken(report, "backup " + backup.label() + " has a manifest that does not open: " + backup.problem());
+            broken(
+                    report,
+                    "backup " + backup.label() + " has a manifest that cannot be decrypted: " + backup.problem());
         }
         List<String> missing =
                 backup.state() == State.COMPLETE ? new BackupClosure(repository, system, backup).missing() : List.of();
@@ -68,7 +71,7 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         report.fail(
                 FailureKind.INTEGRITY,
                 checked + ": " + what,
-                "was it deleted, or the disk exchanged? Take a new backup now (tidemark backup); restore from another "
+                "was it deleted, or the disk replaced? Take a new backup now (tidemark backup); restore from another "
                         + "repository or another backup meanwhile");
     }
 
@@ -77,8 +80,7 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         if (!timeline.history() && id.compareTo(TimelineId.FIRST) > 0 && timeline.segments() > 0) {
             report.fail(
                     FailureKind.INTEGRITY,
-                    checked + ": timeline " + id.number()
-                            + " has WAL and no history file, so no restore finds the way to it",
+                    checked + ": timeline " + id.number() + " has WAL and no history file, so no restore can reach it",
                     "on the server: tidemark archive-push pg_wal/" + id + ".history");
         }
         if (timeline.missing() < 0 && timeline.segments() > 0) {
@@ -89,15 +91,17 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
         }
         if (timeline.asFound() > 0) {
             report.warn(
-                    checked + ": " + timeline.asFound() + " WAL segments of timeline " + id.number()
-                            + " are stored still encrypted, because pg_tde's principal key was out of reach",
+                    checked + ": " + Plural.of(timeline.asFound(), "WAL segment") + " of timeline " + id.number()
+                            + (timeline.asFound() == 1 ? " is" : " are")
+                            + " stored still encrypted, because pg_tde's principal key was not available",
                     "tidemark wal convert");
         }
         if (timeline.again() > 0) {
             report.warn(
-                    checked + ": " + timeline.again() + " files of timeline " + id.number()
-                            + " were stored a second time (.again.), because their names are held by damaged or forged objects",
-                    "somebody else writes there, or its disk fails; the second objects are read instead");
+                    checked + ": " + Plural.of(timeline.again(), "file") + " of timeline " + id.number()
+                            + (timeline.again() == 1 ? " was" : " were")
+                            + " stored a second time (.again.), because their names are held by damaged or forged objects",
+                    "somebody else is writing there, or its disk fails; the second objects are read instead");
         }
     }
 

@@ -38,7 +38,7 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
         if (uuids.size() > 1) {
             report.fail(
                     FailureKind.INTEGRITY,
-                    "the repositories are of different clusters: " + String.join(", ", uuids),
+                    "the repositories belong to different clusters: " + String.join(", ", uuids),
                     "one of the configured directories belongs to another cluster");
         }
         roots.stream()
@@ -46,8 +46,7 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
                 .findFirst()
                 .ifPresent(root -> report.warn(
                         "cluster." + cluster.name()
-                                + ".root is not configured: a forged keyset in a repository could not be told"
-                                + " from the cluster's own",
+                                + ".root is not configured: a forged keyset in a repository could not be distinguished from the cluster's own",
                         "compare with the recovery sheet, then configure cluster." + cluster.name() + ".root: "
                                 + root.root()));
     }
@@ -65,7 +64,7 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
                 report.fail(
                         FailureKind.INTEGRITY,
                         repository + ": " + problem,
-                        "somebody else writes there, or its disk fails; `tidemark keys status` shows every generation. Archiving"
+                        "somebody else is writing there, or its disk fails; `tidemark keys status` shows every generation. Archiving"
                                 + " continues under generation " + root.used());
             }
         }

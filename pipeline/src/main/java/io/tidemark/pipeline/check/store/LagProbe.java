@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.event.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +58,9 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
         report.warn(
                 look.repository + " has WAL of system " + system + (last == null ? " not at all" : " up to " + last)
                         + ", another repository up to " + newest
-                        + (behind < 0 ? "" : " (" + behind + " segments behind)"),
+                        + (behind < 0 ? "" : " (" + Plural.of(behind, "segment") + " behind)"),
                 "required repositories catch up with the next segment pushed; an optional one that was unreachable keeps the"
-                        + " gap, and a restore takes the other repository");
+                        + " gap, and a restore uses the other repository");
     }
 
     private static Map<SystemIdentifier, WalSegmentName> newestWal(List<Look> looks) {

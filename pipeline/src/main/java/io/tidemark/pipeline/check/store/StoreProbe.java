@@ -98,7 +98,7 @@ public record StoreProbe(
         } else if (!await(repository.objects().verified(name))
                 .sha256()
                 .equals(stored.facts().sha256())) {
-            wrong(report, "it gives back other content than it was given");
+            wrong(report, "it returns different content from what was written");
         } else {
             StoredObject listed =
                     awaitOptional(repository.store().list(name.value()).next()).orElse(null);
@@ -150,7 +150,7 @@ public record StoreProbe(
                 "clock",
                 checked + ": its clock is " + off.toSeconds() + " s "
                         + (early.compareTo(late) > 0 ? "behind" : "ahead of") + " this host's",
-                "synchronise both (chronyc tracking, timedatectl): requests of a skewed client are refused, and times in "
+                "synchronise both (chronyc tracking, timedatectl): requests from a client with a skewed clock are refused, and times in "
                         + "reports are wrong");
     }
 

@@ -47,7 +47,7 @@ public final class HandParser {
         if (parser.standby) {
             throw new UsageError(
                     "archive-push has no --standby",
-                    "it belongs into restore_command: tidemark archive-get --standby %f %p");
+                    "it belongs in restore_command: tidemark archive-get --standby %f %p");
         }
         if (parser.asOf != null) {
             throw new UsageError(

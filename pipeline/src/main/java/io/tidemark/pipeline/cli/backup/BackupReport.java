@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -124,7 +125,7 @@ final class BackupReport {
                 .forEach(file -> lines.add("  BAD BLOCKS    " + Printable.of(file.path()) + ": " + blocks(file)));
         long more = result.badFileCount() - SHOWN_BAD_FILES;
         if (more > 0) {
-            lines.add("  BAD BLOCKS    in " + more + " more files; --json lists them");
+            lines.add("  BAD BLOCKS    in " + Plural.of(more, "more file") + "; --json lists them");
         }
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.backup;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +30,8 @@ final class EncryptionReport {
     static List<String> text(TdeSummary encryption) {
         List<String> lines = new ArrayList<>();
         if (!encryption.captures().isEmpty()) {
-            lines.add("  pg_tde        " + encryption.opened()
-                    + " relations decrypted, and encrypted with the repository's keys");
+            lines.add("  pg_tde        " + Plural.of(encryption.opened(), "relation")
+                    + " decrypted, and encrypted with the repository's keys");
             keys(encryption, lines);
             plain(encryption.plain(), lines);
         }

@@ -75,7 +75,7 @@ public final class CheckCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (json && nagios) {
-            throw new UsageError("--json and --nagios: one of the two");
+            throw new UsageError("--json and --nagios: give only one of them");
         }
         try {
             return told(context, check(context, finding -> false));

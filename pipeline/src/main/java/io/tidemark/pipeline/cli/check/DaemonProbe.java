@@ -6,6 +6,7 @@ import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import reactor.core.publisher.Mono;
@@ -46,13 +47,13 @@ record DaemonProbe(DaemonRules rules, Path client, Mono<String> status) implemen
         // A few calls are declined in each update.
         if (declined > 2 && declined > done / 10) {
             report.warn(
-                    "it has left " + declined + " calls to the command ("
+                    "it has left " + Plural.of(declined, "call") + " to the command ("
                             + Printable.of(String.join(
                                     "; ",
                                     calls.getAsJsonObject("declinedBecause").keySet())) + ")" + SLOW,
                     "name credentials by file:, or give the daemon the same installation and environment as PostgreSQL");
         } else {
-            report.ok("it runs, and has answered " + done + " calls");
+            report.ok("it runs, and has answered " + Plural.of(done, "call"));
         }
     }
 }

@@ -31,7 +31,7 @@ final class DaemonStatusCommand implements Verb {
             out.println(
                     json
                             ? Json.of(Map.of("running", false))
-                            : "no daemon runs for this user: each command does its work itself");
+                            : "no daemon runs for this user: each command does its own work");
         }
         return ExitCode.DONE;
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "stop",
         description =
-                "Stops this user's daemon, and waits until it has exited. Nothing is lost: commands do their work themselves,"
+                "Stops this user's daemon, and waits until it has exited. Nothing is lost: commands do their own work,"
                         + " and start another one in the background unless daemon.start is never.",
         footer = "tidemark daemon stop")
 final class DaemonStopCommand implements Verb {

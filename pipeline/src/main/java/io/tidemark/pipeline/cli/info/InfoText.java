@@ -23,6 +23,7 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.restore.history.TimelinesInUse;
@@ -150,8 +151,8 @@ final class InfoText {
                 .forEach(backup -> lines.add("    backup    " + text(backup)
                         + (system.damage().affects(backup.label()) ? ", DAMAGED" : "")));
         if (system.rivals() > 0) {
-            lines.add("    conflict  " + system.rivals()
-                    + " WAL files arrived with different content than the stored ones");
+            lines.add("    conflict  " + Plural.of(system.rivals(), "WAL file")
+                    + " arrived with different content than the stored ones");
         }
         system.rivalWal().forEach(rivals -> {
             lines.add("      timeline  " + rivals.timeline() + " was written twice, from " + rivals.from() + " on");
@@ -261,7 +262,7 @@ final class InfoText {
     private static String standing(Backup backup) {
         Tombstone expiring = backup.expiring();
         return (backup.held() ? ", held" : "")
-                + (expiring == null ? "" : ", expired: goes from " + UtcTime.format(expiring.until()) + " on");
+                + (expiring == null ? "" : ", expired: deleted after " + UtcTime.format(expiring.until()) + "");
     }
 
     private static String text(ManifestLine.@Nullable Header header) {
@@ -291,7 +292,7 @@ final class InfoText {
                 + (header.cluster().checksumVersion() == 0 ? ", no data checksums" : ", data checksums"));
         lines.add("  redo        " + header.redo());
         lines.add("  files       " + footer.files() + " files, " + footer.directories() + " directories, "
-                + footer.tablespaces() + " tablespaces, " + Amounts.size(footer.bytes()));
+                + Plural.of(footer.tablespaces(), "tablespace") + ", " + Amounts.size(footer.bytes()));
         lines.add("  stored      " + footer.packs() + (footer.packs() == 1 ? " pack, " : " packs, ")
                 + Amounts.size(detail.storedBytes()));
         lines.add("  bad blocks  " + footer.badBlocks());

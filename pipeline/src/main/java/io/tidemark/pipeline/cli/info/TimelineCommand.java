@@ -85,7 +85,7 @@ public final class TimelineCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (json && html != null) {
-            throw new UsageError("--json and --html: one of the two");
+            throw new UsageError("--json and --html: give only one of them");
         }
         if (abandon != null) {
             decide(context, OptionText.parsed("--abandon", abandon, TimelineOption::parse));
@@ -120,7 +120,7 @@ public final class TimelineCommand implements Verb {
 
     private void decide(CommandContext context, TimelineId timeline) {
         if (html != null) {
-            throw new UsageError("--abandon and --html: one of the two");
+            throw new UsageError("--abandon and --html: give only one of them");
         }
         new ExpireOperation(context, context.cluster())
                 .decide(

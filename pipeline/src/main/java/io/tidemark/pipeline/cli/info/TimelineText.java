@@ -84,7 +84,7 @@ final class TimelineText {
                 + (map.isAbandoned(lane) ? " (abandoned)" : "")
                 + (fork == null
                         ? ""
-                        : ", goes on from timeline " + fork.parent().number() + " at " + TIME.format(fork.left())
+                        : ", continues from timeline " + fork.parent().number() + " at " + TIME.format(fork.left())
                                 + (fork.promoted().equals(fork.left())
                                         ? ""
                                         : ", promoted at " + TIME.format(fork.promoted())));

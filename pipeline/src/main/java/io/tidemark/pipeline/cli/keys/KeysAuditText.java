@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.keys;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
@@ -140,7 +141,8 @@ public final class KeysAuditText {
         }
         system.during(backup).forEach(change -> lines.add("meanwhile   " + text(change)));
         if (backup.asFound() > 0) {
-            lines.add("encrypted   " + backup.asFound() + " files are stored still encrypted by pg_tde");
+            lines.add("encrypted   " + Plural.of(backup.asFound(), "file is", "files are")
+                    + " stored still encrypted by pg_tde");
         }
         return lines;
     }

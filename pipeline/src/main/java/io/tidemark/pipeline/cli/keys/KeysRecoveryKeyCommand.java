@@ -91,9 +91,9 @@ final class KeysRecoveryKeyCommand implements Verb {
             return;
         }
         console.println("recovery key " + made.publicKey().id());
-        console.println("private half  " + Printable.of(made.privateFile().toString())
+        console.println("private key   " + Printable.of(made.privateFile().toString())
                 + "  (move it to a safe: it decrypts everything)");
-        console.println("public half   " + Printable.of(made.publicFile().toString())
+        console.println("public key    " + Printable.of(made.publicFile().toString())
                 + "  (keys.recipients: - { recovery: FILE })");
         console.print(made.publicKey().toPem());
     }

@@ -4,6 +4,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Console.Weight;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.keyset.RotationReport;
 import java.io.PrintStream;
@@ -25,11 +26,11 @@ final class RotationText {
     private static void print(PrintStream out, RotationReport report) {
         switch (report.outcome()) {
             case ROTATED ->
-                out.println("keyset generation " + report.generation() + " made: " + report.keys()
-                        + " keys, the newest encrypts from now on");
+                out.println("keyset generation " + report.generation() + " made: " + Plural.of(report.keys(), "key")
+                        + ", the newest encrypts from now on");
             case READDRESSED ->
-                out.println("keyset generation " + report.generation() + " made with the same " + report.keys()
-                        + " keys, for the configured recipients");
+                out.println("keyset generation " + report.generation() + " made with the same "
+                        + Plural.of(report.keys(), "key") + ", for the configured recipients");
             case UNCHANGED ->
                 out.println("keyset generation " + report.generation()
                         + " already has exactly the configured recipients: nothing was changed");

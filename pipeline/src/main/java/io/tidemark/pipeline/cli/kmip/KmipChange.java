@@ -46,7 +46,7 @@ record KmipChange(
             console.report(Weight.GOOD)
                     .println(
                             after == null
-                                    ? "the server does not know it any more"
+                                    ? "the server no longer knows it"
                                     : "its state is " + KmipWords.of(after.state()) + " now");
         }
     }

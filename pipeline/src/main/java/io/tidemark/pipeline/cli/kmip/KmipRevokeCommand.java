@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
         name = "revoke",
         description =
                 "Revokes a key permanently: it becomes deactivated or compromised. Servers may then refuse to return it, and a"
-                        + " pg_tde cluster that needs it does not start any more. Prints only a plan without --yes.",
+                        + " pg_tde cluster that needs it no longer starts. Prints only a plan without --yes.",
         footer = {
             "tidemark kmip revoke --name tidemark-2024 --reason superseded --dry-run",
             "tidemark kmip revoke --name tidemark-2024 --reason superseded --yes"
@@ -49,7 +49,7 @@ final class KmipRevokeCommand implements Verb {
                 "it becomes " + (compromise ? "Compromised" : "Deactivated") + ", and no command makes it active again",
                 "servers may refuse to return it (Cosmian KMS does this with deactivated keys): a pg_tde cluster "
                         + "that",
-                "uses it does not start any more, nor does one that is restored from a backup made under it",
+                "uses it no longer starts, nor does one that is restored from a backup made under it",
                 "the key is not destroyed: if the server exports it, it still decrypts its data");
     }
 }

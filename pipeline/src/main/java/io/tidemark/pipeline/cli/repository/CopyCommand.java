@@ -106,7 +106,7 @@ public final class CopyCommand implements Verb {
                 return new Share(number, of);
             }
         }
-        throw new UsageError("--shard '" + Printable.of(text) + "', expected such as 2/4");
+        throw new UsageError("--shard '" + Printable.of(text) + "', expected a part and a total, such as 2/4");
     }
 
     private ExitCode told(CommandContext context, CopyReport report) {
@@ -122,7 +122,7 @@ public final class CopyCommand implements Verb {
             throw new IntegrityFailed(
                     report.problemCount() + (report.problemCount() == 1 ? " thing" : " things") + " of repository \""
                             + report.from() + "\" could not be copied to \"" + report.to() + "\"; everything else was",
-                    "they are listed above; an object that is damaged here may be sound in a third repository: --from");
+                    "they are listed above; an object that is damaged here may be intact in a third repository: --from");
         }
         return ExitCode.DONE;
     }

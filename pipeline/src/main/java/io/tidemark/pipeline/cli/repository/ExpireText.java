@@ -4,6 +4,7 @@ import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -28,10 +29,10 @@ public final class ExpireText {
         if (report.backups().isEmpty()) {
             lines.add("  no backups");
         }
-        lines.add("  WAL           " + report.expiredSegments() + " segments have expired, " + report.deletedSegments()
-                + (dryRun ? " would go" : " went"));
-        lines.add("  deleted       " + report.deletedObjects() + " objects, " + Amounts.size(report.deletedBytes())
-                + (dryRun ? " would go" : ""));
+        lines.add("  WAL           " + Plural.of(report.expiredSegments(), "segment has", "segments have")
+                + " expired, " + report.deletedSegments() + (dryRun ? " would be deleted" : " deleted"));
+        lines.add("  deleted       " + Plural.of(report.deletedObjects(), "object") + ", "
+                + Amounts.size(report.deletedBytes()) + (dryRun ? " would be deleted" : ""));
         report.left().forEach(why -> lines.add("  left          " + Printable.of(why)));
         report.problems().forEach(why -> lines.add("  DAMAGED       " + Printable.of(why)));
         report.refused().stream().limit(SHOWN).forEach(what -> lines.add("  REFUSED       " + Printable.of(what)));
@@ -101,7 +102,7 @@ public final class ExpireText {
             case REMOVED -> "removed       ";
         };
         return word + backup.label() + "  " + Printable.of(String.join("; ", backup.reasons()))
-                + (until == null ? "" : "; goes from " + until.truncatedTo(ChronoUnit.SECONDS) + " on");
+                + (until == null ? "" : "; deleted after " + until.truncatedTo(ChronoUnit.SECONDS) + "");
     }
 
     public static List<String> lines(HoldReport report) {

@@ -73,7 +73,7 @@ public final class RepairCommand implements Verb {
     static Duration time(String option, String text) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw new UsageError(option + " '" + Printable.of(text) + "', expected such as 90m, 24h or 7d");
+            throw new UsageError(option + " '" + Printable.of(text) + "', expected a duration such as 90m, 24h or 7d");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -88,7 +88,7 @@ public final class RepairCommand implements Verb {
         if (refused > 0) {
             throw new StoreFailed(
                     refused + (refused == 1 ? " thing" : " things")
-                            + " could not be deleted, or locked longer: the store refuses",
+                            + " could not be deleted, or its lock extended: the store refuses",
                     "repair needs an identity that may delete and extend locks; locked objects can be deleted after their"
                             + " lock has ended");
         }

@@ -96,7 +96,7 @@ public final class VerifyCommand implements Verb {
         List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
         if (repair && context.asOf().isPresent()) {
             throw new UsageError(
-                    "--repair does not go with --repository-as-of: an earlier state of a bucket can only be read");
+                    "--repair cannot be used with --repository-as-of: an earlier state of a bucket can only be read");
         }
         VerifyOperation operation = new VerifyOperation(context, context.cluster());
         ProgressLine progress = new ProgressLine("verify", context.console(), context.clock(), context.cpu());

@@ -142,7 +142,8 @@ final class VerifyText {
             add(
                     lines,
                     "not recorded",
-                    "this run could record nothing, so other commands do not know its result: " + report.notRecorded());
+                    "this run could not record anything, so other commands do not know its result: "
+                            + report.notRecorded());
         }
     }
 

@@ -105,7 +105,7 @@ public final class ExtractCommand implements Verb {
                 .toList();
         if (named.size() > 1) {
             throw new UsageError(
-                    "the tables must be of one database, not of " + String.join(" and ", named),
+                    "the tables must be in one database, not in " + String.join(" and ", named),
                     "run the command for each");
         }
         if (out.equals("-")) {

@@ -90,7 +90,7 @@ final class RestoreOptions {
             throw new UsageError(
                     "--action " + action
                             + " has no meaning without a target: PostgreSQL promotes at the end of the WAL",
-                    "give a target, as --time, --lsn or --immediate");
+                    "give a target, such as --time, --lsn or --immediate");
         }
         StandbyOptions.refuseIf(standby.standby && target.before != null, "--before", "a standby has no target");
         return standby.over(new RestoreRequest(
@@ -124,8 +124,9 @@ final class RestoreOptions {
     private void requirePromotion() {
         if (action() != RestoreRequest.Action.PROMOTE) {
             throw new UsageError(
-                    "--action " + action + " does not go with --before: until the server is promoted, the statement's"
-                            + " transaction is open, and its locks can keep everybody from the table",
+                    "--action " + action
+                            + " cannot be used with --before: until the server is promoted, the statement's"
+                            + " transaction is open, and its locks can block all access to the table",
                     "leave --action out");
         }
     }
@@ -136,7 +137,7 @@ final class RestoreOptions {
         }
         if (!inPlace) {
             throw new UsageError(
-                    "--to is missing: restore needs to know into which directory",
+                    "--to is missing: restore needs a directory to restore into",
                     "--to DIR for a new one; --in-place brings the cluster back where it was");
         }
         if (configured == null) {

@@ -50,7 +50,7 @@ final class StandbyOptions {
 
     static void refuseIf(boolean given, String option, String why) {
         if (given) {
-            throw new UsageError(option + " does not go with --standby: " + why);
+            throw new UsageError(option + " cannot be used with --standby: " + why);
         }
     }
 }

@@ -190,7 +190,7 @@ public final class SetupCommand implements Verb {
         if (Files.exists(key)) {
             throw new RefusedForSafety(
                     key + " exists, and a recovery key is never overwritten",
-                    "name another file with --recovery-key. To use that key, copy its public half to "
+                    "name another file with --recovery-key. To use that key, copy its public key to "
                             + configuration.resolveSibling("recovery.key.pub"));
         }
         return key;

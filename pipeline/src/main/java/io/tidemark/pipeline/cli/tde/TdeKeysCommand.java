@@ -7,6 +7,7 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.extras.tde.KeyReport;
 import io.tidemark.pipeline.extras.tde.KeyReport.KeyFile;
 import io.tidemark.pipeline.extras.tde.KeyReport.Range;
@@ -55,7 +56,7 @@ final class TdeKeysCommand implements Verb {
             }
         }
         files.print(out);
-        closed.forEach((why, names) -> out.println(Printable.of("stay closed: " + names + ": " + why)));
+        closed.forEach((why, names) -> out.println(Printable.of("not decrypted: " + names + ": " + why)));
         report.damage().forEach(one -> out.println(Printable.of("damaged: " + one.getMessage())));
         if (!report.ranges().isEmpty()) {
             out.println();
@@ -74,7 +75,7 @@ final class TdeKeysCommand implements Verb {
     private static String holds(KeyReport report, KeyFile file) {
         return file.file().equals("wal_keys")
                 ? report.ranges().size() + " ranges of WAL"
-                : file.relations().size() + " relations";
+                : Plural.of(file.relations().size(), "relation");
     }
 
     private static String state(Range range) {

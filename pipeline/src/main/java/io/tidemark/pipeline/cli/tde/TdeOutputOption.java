@@ -21,7 +21,7 @@ final class TdeOutputOption {
                     context.workingDirectory().resolve(output).normalize(), context.random(), context.files());
         }
         if (context.console().outIsTerminal()) {
-            throw new UsageError("this is data, and standard output is a terminal", "--output FILE");
+            throw new UsageError("the output is binary data, and standard output is a terminal", "--output FILE");
         }
         return Destination.stream(context.console().out(), context.files());
     }

@@ -87,7 +87,7 @@ public final class Confirmation {
                 .flatMap(number -> number >= 1 && number <= lines
                         ? Mono.just(number)
                         : Mono.error(new UsageError(
-                                "nothing was restored: the answer was not a number of the list",
+                                "nothing was restored: the answer was not a number from the list",
                                 "run the command again, and type the number in the first column")));
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
@@ -40,7 +41,7 @@ final class WalGapsText {
                                 + (report.gaps().size() == 1 ? " place" : " places")));
         report.gaps().forEach(gap -> add(lines, gap));
         if (report.more() > 0) {
-            lines.add("  and " + report.more() + " more segments, in further places");
+            lines.add("  and " + Plural.of(report.more(), "more segment") + ", elsewhere");
         }
         if (report.closed() > 0) {
             lines.add("  " + report.closed()

@@ -25,7 +25,7 @@ public final class DaemonSettings {
             new SettingType.Time("10s", "30d"),
             "10m",
             Disclosure.OPEN,
-            "A daemon that was started in the background ends if PostgreSQL asks nothing of it for so long.",
+            "A daemon that was started in the background ends if PostgreSQL asks nothing of it for this long.",
             "10m");
 
     public static final Setting<MetricsAddress> METRICS = new Setting<>(

@@ -36,7 +36,7 @@ public final class ScheduleSettings {
             new SettingType.Time("0s", "1d"),
             "0s",
             Disclosure.OPEN,
-            "The most by which a backup starts later than scheduled, so that many clusters do not start at once. The delay is"
+            "The longest delay of a backup after its scheduled time, so that many clusters do not start at once. The delay is"
                     + " computed from the names of host and cluster: it is always the same for one cluster on one host.",
             "30m");
 

@@ -157,7 +157,7 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "The public half of a recovery key. Its private half is kept in a safe. `keys recovery-key` creates the pair.",
+            "The public recovery key. The private key is kept in a safe. `keys recovery-key` creates the pair.",
             "/etc/tidemark/recovery.key.pub");
 
     public static final Setting<Path> RECOVERY_KEY = new Setting<>(
@@ -165,7 +165,7 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "The private half of the recovery key, taken out of its safe. It decrypts the keyset if the repository keys"
+            "The private recovery key, taken out of its safe. It decrypts the keyset if the repository keys"
                     + " are lost. Give it on the command line of a restore; it works only together with cluster.<name>.root.",
             "/run/safe/recovery.pem");
 

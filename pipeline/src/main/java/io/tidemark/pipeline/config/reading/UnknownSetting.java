@@ -20,7 +20,7 @@ final class UnknownSetting {
             return isAList(one.key(), with(key, key.size(), "0"), "");
         }
         if (below.equals(List.of("<name>"))) {
-            return one.key() + " is not a setting itself; below it stands a name that you choose, and below that: "
+            return one.key() + " is not a setting itself; it is followed by a name that you choose, and below that: "
                     + String.join(", ", Settings.below(with(key, key.size(), "name")));
         }
         String colon = YamlProblem.isGlued(one.text()) ? "a space is missing after the colon; " : "";

@@ -49,7 +49,7 @@ record YamlProblem(int line, String what) {
 
     /** Describes a character, copied from a web page, that stands where YAML needs a blank, a quote or a hyphen. */
     static String copied(String stray) {
-        return "has " + stray + ", as text from a web page has it: retype the spaces and quotes";
+        return "has " + stray + ", as is common in text copied from a web page: retype the spaces and quotes";
     }
 
     /** Returns whether a blank is missing after the colon, as in {@code node:a}. YAML reads this as one word. */

@@ -105,7 +105,7 @@ final class YamlSettings {
     private boolean take(Event event) {
         int line = event.getStartMark().map(Mark::getLine).orElse(0) + 1;
         if (event instanceof NodeEvent node && node.getAnchor().isPresent()) {
-            faults.add(SettingOrigin.file(file, line), "anchors and aliases are not taken here");
+            faults.add(SettingOrigin.file(file, line), "anchors and aliases are not supported");
             return false;
         }
         return switch (event.getEventId()) {
@@ -121,7 +121,7 @@ final class YamlSettings {
     private boolean document(int line) {
         documents++;
         if (documents > 1) {
-            faults.add(SettingOrigin.file(file, line), "only one YAML document is taken");
+            faults.add(SettingOrigin.file(file, line), "only one YAML document is allowed");
             return false;
         }
         return true;
@@ -174,7 +174,7 @@ final class YamlSettings {
             return isNothing(scalar);
         }
         if (scalar.getTag().isPresent()) {
-            faults.add(here, "tags are not taken here");
+            faults.add(here, "tags are not supported");
             return false;
         }
         if (level.form == Form.MAPPING && level.key == null) {
@@ -199,9 +199,7 @@ final class YamlSettings {
             return false;
         }
         if (key.isEmpty() || key.indexOf('.') >= 0) {
-            faults.add(
-                    here,
-                    "\"" + key + "\" is not a valid key: write the parts of a dotted key as mappings in each other");
+            faults.add(here, "\"" + key + "\" is not a valid key: write the parts of a dotted key as nested mappings");
             return false;
         }
         if (!level.keys.add(key)) {

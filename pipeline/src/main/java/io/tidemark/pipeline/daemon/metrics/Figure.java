@@ -8,7 +8,7 @@ import java.util.List;
  */
 enum Figure {
     PROCESS_START("process_start_time_seconds", "when the process started, in seconds since 1970"),
-    PROCESS_MEMORY("process_resident_memory_bytes", "memory that the process takes of the machine"),
+    PROCESS_MEMORY("process_resident_memory_bytes", "memory that the process uses"),
 
     WAL_READABLE("tidemark_wal_readable", "1 if pg_wal could be read the last time, else 0", "cluster"),
     WAL_ARCHIVER(
@@ -26,7 +26,7 @@ enum Figure {
     WAL_SIZE("tidemark_wal_disk_size_bytes", "size of pg_wal's file system", "cluster"),
     WAL_LASTS(
             "tidemark_wal_disk_lasts_seconds",
-            "how long that space would last if nothing were archived any more, at the pace of the last ten minutes;"
+            "how long that space would last if archiving stopped, at the rate of the last ten minutes;"
                     + " missing if nothing is written",
             "cluster"),
 
@@ -80,7 +80,7 @@ enum Figure {
 
     JOB_NEXT(
             "tidemark_job_next_timestamp_seconds",
-            "when the next scheduled run of another command than backup begins",
+            "when the next scheduled run of a command other than backup begins",
             "cluster",
             "command"),
     JOB_EXPECTED(
@@ -89,7 +89,7 @@ enum Figure {
             "cluster",
             "command"),
     JOB_RUNNING("tidemark_job_running", "1 while the job runs, else 0", "cluster", "command"),
-    JOB_RUNS("tidemark_job_runs_total", "runs of the job that came to a result, good or bad", "cluster", "command"),
+    JOB_RUNS("tidemark_job_runs_total", "runs of the job that ended with a result, good or bad", "cluster", "command"),
     JOB_FAILURES("tidemark_job_failures_total", "how often the job failed without a result", "cluster", "command"),
     JOB_GOOD(
             "tidemark_job_success",
@@ -135,7 +135,7 @@ enum Figure {
     REHEARSAL_LAST("tidemark_rehearsal_last_timestamp_seconds", "when that rehearsal ended", "cluster", "repository"),
     REHEARSAL_PASSED(
             "tidemark_rehearsal_last_success_timestamp_seconds",
-            "when the last rehearsal ended that has passed",
+            "when the last successful rehearsal ended",
             "cluster",
             "repository"),
     REHEARSAL_RTO(
@@ -145,7 +145,7 @@ enum Figure {
             "repository"),
     REHEARSAL_RPO(
             "tidemark_rehearsal_rpo_seconds",
-            "how old its newest commit was; missing if it had another target than the end of the WAL",
+            "how old its newest commit was; missing if it had a target other than the end of the WAL",
             "cluster",
             "repository"),
     REPOSITORY_FREE(

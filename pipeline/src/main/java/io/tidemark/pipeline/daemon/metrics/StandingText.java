@@ -2,6 +2,7 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
@@ -89,7 +90,7 @@ final class StandingText {
             add("failures", counts(cluster.failures()) + ": these files were tried again");
         }
         if (cluster.fetched() > 0) {
-            add("fetched", cluster.fetched() + " files");
+            add("fetched", Plural.of(cluster.fetched(), "file"));
         }
         if (cluster.schedule() != null) {
             add("backup", cluster.schedule());
@@ -148,12 +149,15 @@ final class StandingText {
         Instant last = repository.lastArchived();
         more(
                 "archived",
-                repository.files() + " files, " + WaitingWal.size(repository.bytes())
+                Plural.of(repository.files(), "file") + ", " + WaitingWal.size(repository.bytes())
                         + pace(", lately ", repository.bytesPerSecond())
                         + (last == null ? "" : ", last " + ago(last) + " ago"));
         Standing.Fault error = repository.lastError();
         if (error != null) {
-            more("errors", counts(repository.errors()) + "; last " + ago(error.at()) + " ago: " + error.message());
+            more(
+                    "errors",
+                    counts(repository.errors()) + "; last " + ago(error.at()) + " ago: "
+                            + error.message().replace("\nHINT: ", ". HINT: "));
         }
         if (repository.surveyed() != null) {
             add(repository.span(), allowedBackupAge);
@@ -168,7 +172,7 @@ final class StandingText {
                     rehearsal.passed() ? Tone.PLAIN : Tone.PROBLEM));
         }
         if (repository.behind() > 0) {
-            more("behind", repository.behind() + " segments behind another repository");
+            more("behind", Plural.of(repository.behind(), "segment") + " behind another repository");
         }
         if (repository.freeBytes() >= 0) {
             more("space", WaitingWal.size(repository.freeBytes()) + " free");
@@ -187,8 +191,8 @@ final class StandingText {
             facts.add(new Fact(
                     Of.REPOSITORY,
                     "damage",
-                    span.damagedObjects()
-                            + " objects are corrupt or missing: run 'tidemark backup' now, then 'tidemark verify'",
+                    Plural.of(span.damagedObjects(), "object is", "objects are")
+                            + " corrupt or missing: run 'tidemark backup' now, then 'tidemark verify'",
                     Tone.PROBLEM));
         }
         Instant last = span == null ? null : span.lastBackup();

@@ -58,7 +58,7 @@ public final class DaemonClient {
             try {
                 if (!channel.connect(UnixDomainSocketAddress.of(place.socket()))) {
                     throw new StoreFailed(
-                            "the daemon at " + place.socket() + " accepts no callers: too many wait already");
+                            "the daemon at " + place.socket() + " accepts no callers: too many are already waiting");
                 }
             } catch (IOException nobodyListens) {
                 return Optional.empty();
@@ -107,9 +107,9 @@ public final class DaemonClient {
     private void await(Selector selector, Duration limit) throws IOException {
         if (selector.select(limit.toMillis()) == 0) {
             throw new DeadlinePassed(
-                    "the daemon at " + place.socket() + " said nothing for " + limit.toSeconds() + " s",
+                    "the daemon at " + place.socket() + " sent nothing for " + limit.toSeconds() + " s",
                     "the first line of " + place.lock()
-                            + " says which process it is: end it, and commands do their work themselves");
+                            + " says which process it is: end it, and commands do their own work");
         }
         selector.selectedKeys().clear();
     }

@@ -107,7 +107,7 @@ final class JobProcesses {
             return result == null ? Mono.error(died(noun, child, code, words)) : result;
         } catch (IOException e) {
             return Mono.error(
-                    new DeadlinePassed("the " + noun + "'s process cannot be heard: " + SystemWords.of(e), e));
+                    new DeadlinePassed("the " + noun + "'s process cannot be read from: " + SystemWords.of(e), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Mono.error(new DeadlinePassed("the " + noun + " was cancelled", e));

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
 import io.tidemark.pipeline.backup.BackupResult;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
@@ -55,8 +56,10 @@ final class StoredFaults {
         if (result.footer().badBlocks() > 0) {
             throw new IntegrityFailed(
                     "backup " + result.header().label() + " is stored, but "
-                            + result.footer().badBlocks() + " blocks in " + result.badFileCount()
-                            + " files are damaged: their checksums or headers are wrong",
+                            + Plural.of(result.footer().badBlocks(), "block") + " in "
+                            + Plural.of(result.badFileCount(), "file")
+                            + (result.footer().badBlocks() == 1 ? " is" : " are")
+                            + " damaged: their checksums or headers are wrong",
                     "the damage is in the data directory: restore these relations from an older backup");
         }
     }

@@ -90,7 +90,7 @@ public final class Demo {
             // The output of a failed program does not fit into the single line of an error message.
             output.say(String.valueOf(e.getMessage()));
             throw new PostgresFailed(
-                    "the demo stopped in its chapter " + output.chapter() + "; what was said last stands above it",
+                    "the demo stopped in its chapter " + output.chapter() + "; its last output is above",
                     leftovers == Leftovers.KEEP
                             ? "look into what was kept"
                             : "demo --keep leaves everything to look at",

@@ -38,13 +38,13 @@ public final class DecodedMessage {
     /** @throws IntegrityFailed if the input is not TTLV. The message names the offset of the fault */
     public static DecodedMessage of(byte[] input) {
         if (input.length > MOST_INPUT_BYTES) {
-            throw new IntegrityFailed("no valid TTLV: an input of more than " + MOST_INPUT_BYTES + " bytes");
+            throw new IntegrityFailed("not valid TTLV: an input of more than " + MOST_INPUT_BYTES + " bytes");
         }
         try {
             byte[] bytes = TtlvText.bytes(input);
             return new DecodedMessage(bytes, new TtlvReader(TtlvLimits.STANDARD).read(Unpooled.wrappedBuffer(bytes)));
         } catch (MalformedMessage e) {
-            throw new IntegrityFailed("no valid TTLV: " + e.getMessage(), e);
+            throw new IntegrityFailed("not valid TTLV: " + e.getMessage(), e);
         }
     }
 

@@ -41,7 +41,7 @@ public final class GivenKey {
             }
         } catch (MalformedKey malformed) {
             throw new KeysFailed(
-                    "key file " + file + " has neither 16 nor 32 bytes, nor the text of so many: "
+                    "key file " + file + " has neither 16 nor 32 bytes, nor their hex or base64 text: "
                             + malformed.getMessage(),
                     malformed);
         } finally {

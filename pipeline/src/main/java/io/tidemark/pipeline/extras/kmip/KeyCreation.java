@@ -100,7 +100,7 @@ public final class KeyCreation {
         if (!ids.isEmpty()) {
             throw new RefusedForSafety(
                     exists + ids.get(0) + (ids.size() == 1 ? "" : " and others"),
-                    "of two keys with one name pg_tde uses neither; choose another name");
+                    "pg_tde cannot use two keys with the same name; choose another name");
         }
         HiddenKey hidden = awaitOptional(lookup.hidden(name)).orElse(null);
         if (hidden != null && hidden.where() == Locate.Storage.ARCHIVED) {
@@ -144,7 +144,7 @@ public final class KeyCreation {
     private static RefusedForSafety taken(String name, KeysFailed refused) {
         return new RefusedForSafety(
                 "the server refuses a second key named \"" + name + "\", and nothing was made: " + refused.getMessage(),
-                "the first one belongs to another owner, was destroyed, or was made at this moment: `tidemark kmip locate"
+                "the first one belongs to another owner, was destroyed, or was made just now: `tidemark kmip locate"
                         + " --name " + name + "` shows it if we may see it. Choose another name");
     }
 

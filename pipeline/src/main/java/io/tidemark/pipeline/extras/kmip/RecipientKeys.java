@@ -66,7 +66,7 @@ public record RecipientKeys(KmipService service, Entry key, String command) {
                     what + "whether it is " + described
                             + ", which decrypts repositories of this configuration, cannot be determined: "
                             + failure.getMessage(),
-                    "try again when that provider answers, or take the key out of keys.recipients",
+                    "try again when that provider answers, or remove the key from keys.recipients",
                     failure);
         }
         if (same) {

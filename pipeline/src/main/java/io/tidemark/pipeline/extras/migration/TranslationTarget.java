@@ -90,7 +90,7 @@ final class TranslationTarget {
         // A URL or path is never taken for a secret: account names in URLs can look like keys.
         boolean isPlace = value.matches("(?s)(file:|https?:/)?/.*");
         if (!isPlace && !KeyLikeText.hidden(value).equals(value)) {
-            remark(from, "looks like a secret, and was left out: if it is none, write it into " + key);
+            remark(from, "looks like a secret, and was left out: if it is not, write it into " + key);
             return false;
         }
         Optional<String> expected = draft.set(key, value, from.place().brief() + " " + from.shown());

@@ -83,7 +83,7 @@ public final class KeyDirectory {
             Path deeper = path.resolve(TdeFiles.DIRECTORY);
             throw new KeysFailed(
                     Reason.ABSENT,
-                    path + (Files.isDirectory(path) ? " holds no key of pg_tde" : " is not a directory"),
+                    path + (Files.isDirectory(path) ? " holds no pg_tde keys" : " is not a directory"),
                     Files.isDirectory(deeper)
                             ? "name " + deeper
                             : "name the " + TdeFiles.DIRECTORY + " of the server that wrote the data, or a copy of it",
@@ -104,7 +104,7 @@ public final class KeyDirectory {
             if (!hasRanges()) {
                 throw new KeysFailed(
                         Reason.ABSENT,
-                        path + " has no keys of WAL, so it does not say which WAL is encrypted",
+                        path + " has no WAL keys, so it does not say which WAL is encrypted",
                         WHO_HAS_THEM,
                         null);
             }

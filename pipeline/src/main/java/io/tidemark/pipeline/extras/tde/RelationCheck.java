@@ -89,8 +89,8 @@ public final class RelationCheck {
             throw new UsageError(dataDirectory + " is not a data directory: it has no " + PgControl.PATH, e);
         }
         if (control.blockSize() != PageReview.PAGE_BYTES) {
-            throw new NotInThisVersion(dataDirectory + " has pages of " + control.blockSize() + " bytes, supported are "
-                    + PageReview.PAGE_BYTES);
+            throw new NotInThisVersion(dataDirectory + " has pages of " + control.blockSize()
+                    + " bytes, but Tidemark supports " + PageReview.PAGE_BYTES);
         }
         return control;
     }

@@ -51,8 +51,8 @@ final class RelationFiles implements Iterable<RelationFiles.RelationFile>, AutoC
             for (Path link : links) {
                 if (!Files.exists(link)) {
                     throw new RefusedForSafety(
-                            link + " leads nowhere: the relations of that tablespace cannot be checked",
-                            "is a file system not mounted?");
+                            link + " is a broken link: the relations of that tablespace cannot be checked",
+                            "is its file system mounted?");
                 }
             }
         }

@@ -120,7 +120,7 @@ public final class WalConversion {
 
     private static IntegrityFailed withoutKeys(KeyDirectory.LoadedKeys loaded, IntegrityFailed failed) {
         return new IntegrityFailed(
-                loaded.path() + " has no keys of WAL, and without decryption, " + failed.getMessage(),
+                loaded.path() + " has no WAL keys, and without decryption, " + failed.getMessage(),
                 KeyDirectory.WHO_HAS_THEM,
                 failed);
     }

@@ -63,7 +63,8 @@ public record Candidates(
         RemovedObjects largest =
                 listed.stream().max(Comparator.comparingLong(Candidates::rows)).orElseThrow();
         return new RefusedForSafety(
-                "nothing was restored: " + (count == 1 ? "one transaction fits" : count + " transactions fit") + " the "
+                "nothing was restored: " + (count == 1 ? "one transaction matches" : count + " transactions match")
+                        + " the "
                         + statement
                         + (doubts.isEmpty()
                                 ? ", and the WAL does not say which one is meant"

@@ -97,7 +97,7 @@ public record UndoneStatement(How how, WantedName wanted, WantedRows.Children ch
     public UndoneStatement notBefore(Instant time) {
         if (!how.isOfRows()) {
             throw new UsageError(
-                    "--since goes only with --before 'delete from ...' or 'update ...'",
+                    "--since can be used only with --before 'delete from ...' or 'update ...'",
                     "leave it out: the newest drop or truncation is taken");
         }
         return new UndoneStatement(how, wanted, children, time);

@@ -146,7 +146,7 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
 
     private static String text(Lane lane, Backup backup) {
         return backup.kind() + ", " + backup.label()
-                + (backup.expiring() == null ? "" : ", goes from " + DAY.format(backup.expiring()) + " on")
+                + (backup.expiring() == null ? "" : ", deleted after " + DAY.format(backup.expiring()) + "")
                 + (backup.expiring() != null || lane.isRestorable(backup.end())
                         ? ""
                         : ": cannot be restored, WAL that it needs is missing");

@@ -151,8 +151,8 @@ final class SystemReader {
             left -= count;
         }
         if (left <= 0) {
-            doubts.add("restore points are shown of the newest " + searched
-                    + " segments of WAL alone: `tidemark timeline` shows all");
+            doubts.add("restore points are shown only for the newest " + searched
+                    + " WAL segments: `tidemark timeline` shows all");
         }
         found.addAll(awaitList(log.search(asked, LogSpan.Order.NEWEST_FIRST, SystemReader::isTelling)));
         found.stream()

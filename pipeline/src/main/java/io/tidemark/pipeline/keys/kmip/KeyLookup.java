@@ -229,7 +229,7 @@ public final class KeyLookup {
         return new KeysFailed(
                 Reason.ABSENT,
                 "no key is named \"" + name + "\" at provider " + service.provider() + " for " + ours,
-                "names must be the same letter by letter, and servers do not show a key of another owner: see "
+                "names must match exactly, and servers do not show a key of another owner: see "
                         + "`tidemark kmip locate`",
                 null);
     }

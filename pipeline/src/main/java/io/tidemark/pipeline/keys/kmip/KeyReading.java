@@ -181,7 +181,7 @@ final class KeyReading {
         if (material.length() != 16 && material.length() != 32) {
             throw new KeysFailed(
                     Reason.WRONG,
-                    which.described() + " has " + material.length() + " bytes, where 16 or 32 are possible",
+                    which.described() + " has " + material.length() + " bytes, expected 16 or 32",
                     null,
                     null);
         }

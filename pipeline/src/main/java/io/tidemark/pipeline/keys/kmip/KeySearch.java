@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 /** Finds and fetches the key that a reference means. A name can belong to no key, to one, or to several. */
 final class KeySearch {
     private static final int MOST_SHOWN = 16;
-    private static final String NOT_PROVEN = "another key than the one that is meant";
+    private static final String NOT_PROVEN = "a different key from the one expected";
     private static final String NAMESAKES_HINT =
             "pg_tde does not start if two keys have its name. Find out which one is in use, and rename the "
                     + "others. Do not destroy one while there are backups that need it";

@@ -73,7 +73,7 @@ public final class KmipClients implements AutoCloseable {
                         late -> new KmipException.TimedOut(
                                 new KmipException.Attempt("read", settings.certificate() + " and its key"),
                                 "no answer within " + time.toMillis() + " ms",
-                                "see whether the file system that they are on answers"));
+                                "check whether the file system that they are on answers"));
     }
 
     /** Returns a new client, which is closed together with this object. */

@@ -26,7 +26,7 @@ public final class KmipFailure {
 
     /** Returns the failure for an answer that could be read but contradicts itself. */
     static KeysFailed keysFailed(MalformedMessage failure) {
-        return new KeysFailed("the server's answer makes no sense: " + failure.getMessage(), failure);
+        return new KeysFailed("the server's answer is invalid: " + failure.getMessage(), failure);
     }
 
     /**

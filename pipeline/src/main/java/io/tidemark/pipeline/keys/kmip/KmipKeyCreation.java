@@ -64,7 +64,7 @@ final class KmipKeyCreation {
         if (attempt > MOST_ATTEMPTS) {
             throw new KeysFailed(
                     Reason.AMBIGUOUS,
-                    "others make " + reference.described() + " at this moment",
+                    "another process is creating " + reference.described() + " right now",
                     "run the command again when they are done",
                     null);
         }
@@ -205,7 +205,7 @@ final class KmipKeyCreation {
         List<String> found = new ArrayList<>();
         for (UniqueIdentifier id : ids) {
             Optional<State> state = await(reading.found(id, reference)).state();
-            found.add(id + " (" + state.map(StateWords::of).orElse("state not told") + ")");
+            found.add(id + " (" + state.map(StateWords::of).orElse("state not reported") + ")");
         }
         return new KeysFailed(
                 Reason.AMBIGUOUS,

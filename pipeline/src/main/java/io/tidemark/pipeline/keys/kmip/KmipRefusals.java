@@ -60,7 +60,7 @@ final class KmipRefusals {
         return failed(
                 Reason.UNREACHABLE,
                 said(failure),
-                failure.hint() + "; of " + reference.described() + " nothing is known: it is not lost",
+                failure.hint() + "; nothing is known about " + reference.described() + ": it is not lost",
                 failure);
     }
 
@@ -108,8 +108,8 @@ final class KmipRefusals {
     static KeysFailed late(Throwable timeout, KeyReference reference, long milliseconds) {
         return new KeysFailed(
                 Reason.UNREACHABLE,
-                "no end within " + milliseconds + " ms",
-                "is the server overloaded? of " + reference.described() + " nothing is known: it is not lost",
+                "did not finish within " + milliseconds + " ms",
+                "is the server overloaded? nothing is known about " + reference.described() + ": it is not lost",
                 timeout);
     }
 

@@ -20,8 +20,7 @@ import java.util.regex.Pattern;
  */
 public enum Peril {
     /** The server has a rule to replace the key regularly. */
-    ROTATES("its server replaces it regularly: then another key gets its name, and pg_tde does not start any "
-            + "more"),
+    ROTATES("its server replaces it regularly: then another key gets its name, and pg_tde no longer starts"),
     /** The key has a link to its successor. */
     REPLACED("it was re-keyed: another key may have its name now, but its data still needs this key"),
     /** The key has a link to its predecessor. */

@@ -120,7 +120,7 @@ final class VaultExchange {
                 Reason.UNREACHABLE,
                 "no connection to " + place.authority() + ": "
                         + Objects.requireNonNullElse(cause.getMessage(), cause.toString()),
-                "see whether Vault runs and listens there, and whether a firewall is between",
+                "check that Vault is running and listens there, and that no firewall blocks it",
                 cause);
     }
 

@@ -64,7 +64,7 @@ final class VaultKeyCreation {
         if (answer.status() == 200 || answer.status() == 204) {
             throw new KeysFailed(
                     Reason.UNUSABLE,
-                    "Vault took " + reference.described() + " and named no version of it: " + place.mount()
+                    "Vault accepted " + reference.described() + " but reported no version for it: " + place.mount()
                             + " may not be a KV store of version 2",
                     "look at the mount with `vault secrets list -detailed` before you use the key",
                     null);

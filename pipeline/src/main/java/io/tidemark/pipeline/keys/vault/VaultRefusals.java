@@ -139,8 +139,7 @@ final class VaultRefusals {
     }
 
     KeysFailed wrongLength(KeyReference reference, int bytes) {
-        return failed(
-                Reason.WRONG, reference.described() + " has " + bytes + " bytes, where 16 or 32 are possible", null);
+        return failed(Reason.WRONG, reference.described() + " has " + bytes + " bytes, expected 16 or 32", null);
     }
 
     KeysFailed otherKey(KeyReference reference, FetchedKey found, CheckValue expected) {

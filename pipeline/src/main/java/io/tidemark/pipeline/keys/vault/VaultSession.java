@@ -59,7 +59,7 @@ final class VaultSession {
                                 Reason.UNREACHABLE,
                                 "token file " + place.tokenFile() + " was not read within "
                                         + place.deadline().toMillis() + " ms",
-                                "see whether the file system that it is on answers",
+                                "check whether the file system that it is on answers",
                                 late));
     }
 

@@ -14,7 +14,7 @@ public record Share(int number, int of) {
 
     public Share {
         if (of < 1 || number < 1 || number > of) {
-            throw new IllegalArgumentException("no share: " + number + "/" + of);
+            throw new IllegalArgumentException("invalid shard: " + number + "/" + of);
         }
     }
 

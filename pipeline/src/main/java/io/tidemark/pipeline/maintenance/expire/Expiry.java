@@ -147,7 +147,7 @@ public final class Expiry {
             sweep.delete(labels(system, Fate.REMOVED));
             sweep.forgetOldRecords();
             if (guarded.contains(system.system())) {
-                wal.leave(system, "backups stay that no rule keeps");
+                wal.leave(system, "backups that no rule keeps are not removed");
             } else {
                 wal.expire(
                         system,

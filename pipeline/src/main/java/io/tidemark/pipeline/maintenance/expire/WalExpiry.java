@@ -109,7 +109,7 @@ final class WalExpiry {
         ExpiredWal next = new ExpiredWal(last.number() + 1, writer.clock().instant(), making.ranges());
         if (!next.ranges().equals(last.ranges()) && !deletion.mode().isDryRun()) {
             if (!writer.put(repository, ObjectNames.expiredWal(id, next.number()), "expired", next.write())) {
-                leave(system, "another expiry works on it at this moment");
+                leave(system, "another expiry is working on it right now");
                 return;
             }
             forgetLists(id, next.number() - LISTS_KEPT);

@@ -164,7 +164,7 @@ public final class Initialise {
             throw new UsageError(
                     "cluster." + cluster + ".root is configured (" + exactly.hex()
                             + "), but none of the repositories holds that cluster's keyset",
-                    "is the right directory configured, and mounted? a new cluster gets a new root: take the line out");
+                    "is the right directory configured, and mounted? for a new cluster, remove that line: it gets a new root");
         }
         InitRoot first = roots.get(0);
         String uuid = uuid(random);
@@ -186,7 +186,7 @@ public final class Initialise {
                 && maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.RECOVERY)) {
             throw new UsageError(
                     "no recovery key is configured: if the repository keys are lost, so is every backup",
-                    "make one with `tidemark keys recovery-key --out FILE` and name its public half with `- { recovery: FILE.pub"
+                    "make one with `tidemark keys recovery-key --out FILE` and name its public key with `- { recovery: FILE.pub"
                             + " }` in keys.recipients; --without-recovery-key continues without one");
         }
     }

@@ -159,7 +159,7 @@ public final class KeysetRotation {
                     throw failure instanceof TidemarkException
                             ? failure
                             : new StoreFailed(
-                                    root.describe() + " has not got keyset generation " + last + ": "
+                                    root.describe() + " did not receive keyset generation " + last + ": "
                                             + failure.getMessage(),
                                     "run the command again when it can be reached: it completes what this one began",
                                     failure);
@@ -177,7 +177,7 @@ public final class KeysetRotation {
             throw new UsageError(
                     "generation " + before.number()
                             + " has a recovery key among its recipients, keys.recipients has none",
-                    "name its public half in keys.recipients; --without-recovery-key continues without one, but if the repository"
+                    "name its public key in keys.recipients; --without-recovery-key continues without one, but if the repository"
                             + " keys are lost then, so are all new backups and WAL");
         }
         if (maker.recipients().stream().noneMatch(choice -> choice.use() == RecipientChoice.Use.DAILY)) {

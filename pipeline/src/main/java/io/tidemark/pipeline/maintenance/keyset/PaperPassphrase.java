@@ -37,7 +37,7 @@ final class PaperPassphrase {
 
     private static String name(char one) {
         return one == ' '
-                ? "a space at its edge"
+                ? "a leading or trailing space"
                 : String.format(Locale.ROOT, "%s (U+%04X)", Character.getName(one), (int) one);
     }
 }

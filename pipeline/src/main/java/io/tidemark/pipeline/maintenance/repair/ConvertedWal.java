@@ -101,7 +101,7 @@ public final class ConvertedWal {
                     }
                     return conversion.readBack(object.name()).hasElement().flatMap(same -> {
                         if (!same) {
-                            return noted(unsure, name, "it has no sound normal form with the same content");
+                            return noted(unsure, name, "there is no intact decrypted copy with the same content");
                         }
                         return rested ? deletion.deleting(object.stored(), List.of(note)) : putNote(note);
                     });

@@ -121,7 +121,7 @@ public final class Repair {
                 return null;
             }
             if (!writer.giveUp(repository, system, label, intent.node())) {
-                return "it was completed at this moment";
+                return "it was completed just now";
             }
         }
         // A newer backup names this one in its intent first and then looks for its manifest, so it cannot be

@@ -65,8 +65,7 @@ final class Healing {
                 continue;
             }
             if (damage.kind() == Damage.Kind.BAD_RECORD || damage.kind() == Damage.Kind.BROKEN_CHAIN) {
-                failures.put(
-                        damage.object(), "the server has written it like that, so every repository has the same fault");
+                failures.put(damage.object(), "the server wrote it that way, so every repository has the same fault");
             } else if (damage.kind() == Damage.Kind.MISSING && damage.object() instanceof CatalogName.Segment) {
                 WalSegmentSize size = sizeOf(system);
                 damage.wal().stream()

@@ -91,7 +91,7 @@ final class ConnectionText {
         StrayCharacter.in(word).ifPresent(stray -> {
             throw new UsageError(
                     WHERE + ": it has " + stray
-                            + " outside of quotes, as text from a web page or a word processor has it",
+                            + " outside of quotes, as is common in text copied from a web page or a word processor",
                     "retype the space, quote or hyphen");
         });
     }

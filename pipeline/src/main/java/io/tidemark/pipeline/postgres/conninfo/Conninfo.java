@@ -42,12 +42,12 @@ public final class Conninfo {
         Map<Keyword, String> values = ConnectionText.parse(text);
         if (values.containsKey(Keyword.PASSWORD)) {
             throw new UsageError(
-                    "a password has no place in a connection string",
+                    "a password is not allowed in a connection string",
                     "put it into a password file (~/.pgpass, passfile=), or into the variable PGPASSWORD");
         }
         if (!values.getOrDefault(Keyword.SSLPASSWORD, "").isEmpty()) {
             throw new UsageError(
-                    "a password has no place in a connection string",
+                    "a password is not allowed in a connection string",
                     "put sslpassword=… into a service file (~/.pg_service.conf), and service=NAME into the connection string");
         }
         Keyword.requireSupported(values, "connection string");
@@ -243,7 +243,7 @@ public final class Conninfo {
             case "allow" -> true;
             case "disable" -> false;
             case "require" ->
-                throw new UsageError("sslcertmode=require: whether the server asks for a certificate is not looked at");
+                throw new UsageError("sslcertmode=require: whether the server asks for a certificate is not checked");
             default -> throw new UsageError("sslcertmode: expected allow or disable");
         };
     }

@@ -44,7 +44,7 @@ enum Keyword {
     PORT("PGPORT"),
     /** Not accepted, because Tidemark decides itself what each connection is for. */
     REPLICATION(null),
-    REQUIREPEER("PGREQUIREPEER", "who owns a socket's server is not looked at"),
+    REQUIREPEER("PGREQUIREPEER", "who owns a socket's server is not checked"),
     REQUIRE_AUTH("PGREQUIREAUTH"),
     SCRAM_CLIENT_KEY(null, "a password file or PGPASSWORD holds the password"),
     SCRAM_SERVER_KEY(null, "a password file or PGPASSWORD holds the password"),
@@ -101,7 +101,7 @@ enum Keyword {
         List<String> refused = new ArrayList<>();
         written.forEach((keyword, value) -> {
             if (keyword.refusal != null && !value.isEmpty()) {
-                refused.add(keyword + " has no place here: " + keyword.refusal);
+                refused.add(keyword + " is not allowed here: " + keyword.refusal);
             }
         });
         if (!refused.isEmpty()) {

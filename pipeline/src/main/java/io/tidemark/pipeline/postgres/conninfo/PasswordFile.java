@@ -39,7 +39,7 @@ public final class PasswordFile {
         }
         if (TextLines.beginWithMark(lines) && fit(fields(lines.get(0).substring(1)), host, database, user)) {
             throw new UsageError(
-                    "password file " + file + " begins with a byte order mark, which libpq takes for a part of the"
+                    "password file " + file + " begins with a byte order mark, which libpq treats as part of the"
                             + " first line's host",
                     TextLines.withoutMark(file));
         }

@@ -94,12 +94,13 @@ final class ServiceFile {
     private static void put(Map<Keyword, String> values, String line, String where) {
         int equals = line.indexOf('=');
         if (equals < 0 || line.startsWith("ldap")) {
-            throw new UsageError(where + ": expected keyword=value" + (equals < 0 ? "" : ", LDAP is not asked"));
+            throw new UsageError(
+                    where + ": expected keyword=value" + (equals < 0 ? "" : ", LDAP lookup is not supported"));
         }
         String name = line.substring(0, equals);
         String value = line.substring(equals + 1);
         if (!name.equals(trimmed(name))) {
-            throw new UsageError(where + ": there is a space before \"=\", which libpq does not take in this file");
+            throw new UsageError(where + ": there is a space before \"=\", which libpq does not accept in this file");
         }
         Keyword keyword = Keyword.of(name, where);
         if (keyword == Keyword.SERVICE || keyword == Keyword.SERVICEFILE) {
@@ -108,7 +109,7 @@ final class ServiceFile {
         boolean decorated = !value.equals(trimmed(value)) || value.startsWith("'") || value.startsWith("\"");
         if (decorated && keyword != Keyword.PASSWORD && keyword != Keyword.OPTIONS) {
             throw new UsageError(where + ": " + keyword
-                    + " begins with a space or a quote, which libpq takes for a part of the value in this file");
+                    + " begins with a space or a quote, which libpq treats as part of the value in this file");
         }
         values.putIfAbsent(keyword, value);
     }

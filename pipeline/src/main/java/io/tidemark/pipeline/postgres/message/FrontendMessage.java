@@ -127,7 +127,7 @@ public sealed interface FrontendMessage {
     private static ByteBuf text(ByteBuf out, String text) {
         if (text.indexOf('\0') >= 0) {
             out.release();
-            throw new IllegalArgumentException("a text with a NUL has no place in the protocol");
+            throw new IllegalArgumentException("a text with a NUL is not allowed in the protocol");
         }
         out.writeCharSequence(text, StandardCharsets.UTF_8);
         return out.writeByte(0);

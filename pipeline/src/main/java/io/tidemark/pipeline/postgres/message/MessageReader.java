@@ -188,6 +188,7 @@ public final class MessageReader {
     }
 
     private PostgresFailed violation(String what, @Nullable Throwable cause) {
-        return new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: " + what, cause);
+        return new PostgresFailed(
+                "the answer from " + where + " does not follow PostgreSQL's protocol: " + what, cause);
     }
 }

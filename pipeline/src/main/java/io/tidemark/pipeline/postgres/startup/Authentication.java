@@ -174,7 +174,7 @@ final class Authentication {
     private void require(State expected) {
         if (state != expected) {
             throw new PostgresFailed("the answer from " + where
-                    + " is not PostgreSQL's protocol: an authentication request out of order");
+                    + " does not follow PostgreSQL's protocol: an authentication request out of order");
         }
     }
 

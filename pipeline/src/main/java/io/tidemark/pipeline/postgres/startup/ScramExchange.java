@@ -113,7 +113,7 @@ final class ScramExchange {
             client.serverFinalMessage(serverFinal);
         } catch (ScramServerErrorException e) {
             throw new PostgresFailed(
-                    where + " refuses what SCRAM made of the password: " + e.getMessage(),
+                    where + " rejected the password (SCRAM): " + e.getMessage(),
                     "the password is wrong: see the password file (~/.pgpass, passfile=) or PGPASSWORD",
                     e);
         } catch (ScramException | IllegalArgumentException e) {
@@ -127,7 +127,8 @@ final class ScramExchange {
     /** The library does not check that a message has all of its parts. */
     private void require(Pattern form, String message) {
         if (!form.matcher(message).matches()) {
-            throw new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: no message of SCRAM");
+            throw new PostgresFailed(
+                    "the answer from " + where + " does not follow PostgreSQL's protocol: no message of SCRAM");
         }
     }
 }

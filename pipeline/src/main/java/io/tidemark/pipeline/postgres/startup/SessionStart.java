@@ -91,7 +91,7 @@ public final class SessionStart {
     }
 
     private static PostgresFailed outOfOrder(Wire wire, String what) {
-        return new PostgresFailed("the answer from " + wire.where() + " is not PostgreSQL's protocol: " + what
+        return new PostgresFailed("the answer from " + wire.where() + " does not follow PostgreSQL's protocol: " + what
                 + " while a session starts");
     }
 }

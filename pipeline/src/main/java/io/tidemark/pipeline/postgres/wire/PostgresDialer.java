@@ -156,7 +156,7 @@ public final class PostgresDialer {
         return new PostgresFailed(
                 "no connection to " + where + ": " + reason,
                 address instanceof InetSocketAddress
-                        ? "see whether the server runs and listens there (listen_addresses, port), and whether a firewall is between"
+                        ? "check that the server is running and listens there (listen_addresses, port), and that no firewall blocks it"
                         : "check that the server runs, and has its socket there (unix_socket_directories, port)",
                 cause);
     }

@@ -99,7 +99,7 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
         onLoop(() -> {
             if (current == exchange) {
                 abort(new PostgresFailed(
-                        "the connection to " + where + " was given up in the middle of " + exchange.attempted()));
+                        "the connection to " + where + " was abandoned in the middle of " + exchange.attempted()));
             }
         });
     }
@@ -175,8 +175,8 @@ final class SessionHandler extends ChannelInboundHandlerAdapter {
                     COPY_DATA,
                     COPY_DONE -> {
                 message.discard();
-                die(new PostgresFailed("the answer from " + where + " is not PostgreSQL's protocol: " + message.kind()
-                        + " that nobody asked for"));
+                die(new PostgresFailed("the answer from " + where + " does not follow PostgreSQL's protocol: "
+                        + message.kind() + " that nobody asked for"));
             }
         }
     }

@@ -116,7 +116,7 @@ final class TlsNegotiation extends ChannelInboundHandlerAdapter {
         refuse(
                 context,
                 new PostgresFailed(
-                        "the connection to " + where + " was lost while TLS was asked for"
+                        "the connection to " + where + " was lost during the request for TLS"
                                 + (cause == null ? "" : ": " + cause.getMessage()),
                         cause));
     }

@@ -108,7 +108,7 @@ public final class BranchChoice {
 
     private String leftBehind(NavigableSet<Lsn> twice) {
         return "WAL before the backup was written twice, from " + twice.first()
-                + " on: this plan goes along the branch of the backup, which was archived to the last";
+                + " on: this plan follows the backup's branch, which was archived last";
     }
 
     /** Returns the beginnings of the segments on the path that have a rival. */

@@ -109,7 +109,7 @@ final class BranchDecision {
         return new IntegrityFailed(
                 "missing on the way to the target: the WAL that timeline "
                         + path.timeline().number()
-                        + " goes on from. What the archive has of that place was written by another server, or by this one before it was set"
+                        + " continues from. The archived WAL at that position was written by another server, or by this one before it was set"
                         + " back in time",
                 "it is there as soon as the first segment of the new timeline is archived; --timeline with an older one's number"
                         + " restores that one");
@@ -148,7 +148,7 @@ final class BranchDecision {
             WalSegmentName file = orphan.get().level().file();
             throw new IntegrityFailed(
                     "missing on the way to the target: the WAL before " + file
-                            + ". What is there of that place was written by"
+                            + ". The stored WAL at that position was written by"
                             + " another server, or by this one before it was set back in time",
                     "another repository may have it; or choose an older timeline with --timeline");
         }
@@ -210,8 +210,8 @@ final class BranchDecision {
                 && !reading.look(piece.get().content()).endsBackup();
         if (isBeyond || isOther) {
             throw new BackupElsewhere(
-                    "backup " + backup.label() + " was made on another branch of WAL, which goes on from "
-                            + backup.stop().lsn() + " in its own way");
+                    "backup " + backup.label() + " was made on another branch of WAL, which diverges at "
+                            + backup.stop().lsn() + "");
         }
     }
 

@@ -39,7 +39,7 @@ final class BranchText {
                 "WAL on the way to the target was written more than once, as repository \"" + reading.repository()
                         + "\" shows, from segment "
                         + fork.level().file() + " (" + fork.level().start()
-                        + ") on: a server was set back in time, as by a snapshot of its machine, or two servers wrote one timeline",
+                        + ") on: a server was set back in time, for example by a snapshot of its machine, or two servers wrote one timeline",
                 lines,
                 "choose the branch whose rows you want, as a whole: --branch with one of these names; each can be restored"
                         + " into a directory of its own and compared. Earlier WAL is the same in all of them: --lsn with a position before "

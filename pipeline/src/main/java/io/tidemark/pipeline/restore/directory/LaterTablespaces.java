@@ -93,7 +93,7 @@ record LaterTablespaces(List<Path> old, List<Path> missing) {
                 || !Files.isWritable(parent)) {
             throw new RefusedForSafety(
                     what + "which is not a directory, and the restore cannot make it",
-                    "make it, with the server's user as its owner; is a file system not mounted? " + instead);
+                    "make it, with the server's user as its owner; is its file system mounted? " + instead);
         } else if (!cleared.contains(parent.toRealPath().resolve(location.getFileName()))
                 && !missing.contains(location)) {
             missing.add(location);

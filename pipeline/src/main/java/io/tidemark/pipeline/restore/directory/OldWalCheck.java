@@ -184,7 +184,7 @@ public final class OldWalCheck {
             throw new RefusedForSafety(
                     "the WAL of the old cluster creates a tablespace at " + lastRecord
                             + ", and a copy would write into its directory",
-                    "--same-cluster if the old cluster does not run any more");
+                    "--same-cluster if the old cluster is no longer running");
         } else if (data instanceof ObjectData.CreateTablespace created
                 && record.start().lsn().isBefore(draft.until())) {
             tablespaces.put(created.tablespace(), created.location());

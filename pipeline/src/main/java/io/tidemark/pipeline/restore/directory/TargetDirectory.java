@@ -113,7 +113,7 @@ public final class TargetDirectory {
         }
         RestoreMarker marker = RestoreMarker.in(directory)
                 .orElseThrow(() -> new RefusedForSafety(
-                        "'" + directory + "' is not empty and no data directory: it has no " + PgControl.PATH,
+                        "'" + directory + "' is not empty, and is not a data directory: it has no " + PgControl.PATH,
                         "--delta is for a stopped copy of the same cluster; restore into a new directory"));
         if (!marker.equals(before)) {
             requireUnfinished(directory, marker, ours);

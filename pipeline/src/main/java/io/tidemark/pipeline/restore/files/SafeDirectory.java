@@ -93,7 +93,7 @@ public final class SafeDirectory {
         ByteBuffer read(ByteBuffer into, long at) throws IOException {
             while (into.hasRemaining()) {
                 if (channel.read(into, at + into.position()) < 0) {
-                    throw new IOException("'" + name + "' is shorter than it was: somebody else writes there");
+                    throw new IOException("'" + name + "' is shorter than it was: somebody else is writing there");
                 }
             }
             return into.flip();

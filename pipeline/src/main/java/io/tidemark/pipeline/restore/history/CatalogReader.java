@@ -48,8 +48,8 @@ public final class CatalogReader {
     public static Mono<ManifestLine.Header> requireLabel(BackupLabel label, ManifestLine.Header header) {
         return header.label().equals(label)
                 ? Mono.just(header)
-                : Mono.error(
-                        new IntegrityFailed("manifest of backup " + label + " says that it is of " + header.label()));
+                : Mono.error(new IntegrityFailed(
+                        "manifest of backup " + label + " says that it belongs to " + header.label()));
     }
 
     /** Emits what an object says about the file that it holds. Empty if there is no such object. */

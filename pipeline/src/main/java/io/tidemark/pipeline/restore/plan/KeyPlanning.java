@@ -131,7 +131,7 @@ final class KeyPlanning {
         if (!choice.equals(KeyChoice.ORIGINS)) {
             throw new UsageError(
                     "--principal-key, --new-internal-keys and --plain-wal are for clusters that pg_tde encrypts, and backup "
-                            + draft.backup().label() + " has no keys of it");
+                            + draft.backup().label() + " has no pg_tde keys");
         }
         if (record == null) {
             return new Outcome(null, List.of(), List.of(), captured);

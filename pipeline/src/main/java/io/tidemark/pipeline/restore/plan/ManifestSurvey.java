@@ -365,7 +365,7 @@ public final class ManifestSurvey {
     private void requireWhole() {
         if (!control || !version) {
             throw new IntegrityFailed("backup " + header().label() + " has no '" + (control ? VERSION : CONTROL)
-                    + "': it is not of a data directory");
+                    + "': it is not a backup of a data directory");
         }
         if (encrypted.isKnown() && !directories.containsKey(RestoredPaths.KEY_FILES)) {
             throw new IntegrityFailed("backup " + header().label() + " names captures of pg_tde, and has no directory '"

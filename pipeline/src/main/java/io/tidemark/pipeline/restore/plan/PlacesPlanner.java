@@ -96,7 +96,7 @@ public final class PlacesPlanner {
             if (parent == null || !Files.isDirectory(parent)) {
                 throw new RefusedForSafety(
                         "'" + what + "' goes to '" + wanted + "', whose parent is not a directory",
-                        "make it (is a file system not mounted?), or give it a location: --tablespace-map " + wanted
+                        "make it (is its file system mounted?), or give it a location: --tablespace-map " + wanted
                                 + "=DIR");
             }
             return parent.toRealPath().resolve(wanted.getFileName());

@@ -238,7 +238,7 @@ public final class PlanCompletion {
             if (survey.ownWal().stream()
                     .noneMatch(own -> own.withTimeline(backup.timeline()).equals(segment))) {
                 throw new IntegrityFailed("missing: WAL " + segment + ", which backup " + backup.label()
-                        + " needs and has not, nor has the repository");
+                        + " needs, and which is neither in the backup nor in the repository");
             }
         }
     }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
@@ -50,8 +51,12 @@ final class PlanNotes {
             notes.add("an interrupted restore of another backup is there: what it has written is removed first");
         }
         if (survey.badBlocks() > 0) {
-            notes.add("the backup found " + survey.badBlocks() + " bad blocks, which are restored as they were: "
-                    + String.join("; ", survey.damaged()));
+            notes.add("the backup found "
+                    + Plural.of(
+                            survey.badBlocks(),
+                            "bad block, which is restored as it was",
+                            "bad blocks, which are restored as they were")
+                    + ": " + String.join("; ", survey.damaged()));
         }
         List<String> leftOut = survey.leftOut().stream()
                 .filter(path -> !kept.covers(path))
@@ -103,7 +108,7 @@ final class PlanNotes {
             case COPY -> OF_A_COPY;
             case SAME_CLUSTER ->
                 List.of(
-                        "the restored cluster archives as the origin did: make sure that the origin does not run any more",
+                        "the restored cluster archives as the origin did: make sure that the origin is no longer running",
                         TABLESPACES_COME_BACK);
         };
     }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.branch.BranchName;
@@ -143,7 +144,8 @@ public final class PlanText {
             return "none in the archive from " + draft.wal().first() + " on: there is only the WAL in the backup";
         }
         WalSegmentSize size = draft.segmentSize();
-        return draft.wal().segments() + " segments from " + draft.wal().first() + ", "
+        return Plural.of(draft.wal().segments(), "segment") + " from "
+                + draft.wal().first() + ", "
                 + size(draft.wal().segments() * size.bytes()) + " to replay at most, about "
                 + size(draft.wal().storedBytes()) + " to fetch";
     }

@@ -63,7 +63,7 @@ record SourceTable(String database, String name, List<Member> members, String co
             throw new UsageError(
                     "there is no table " + wanted + " at the target, in "
                             + (databases.size() == 1 ? "database " : "the databases ") + String.join(", ", databases),
-                    "a name without a schema is one of public. If the table was dropped before the target, choose an earlier one: --before 'drop table "
+                    "a name without a schema refers to schema public. If the table was dropped before the target, choose an earlier one: --before 'drop table "
                             + wanted + "'");
         }
         if (found.size() > 1) {

@@ -54,7 +54,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
         } else if (libraries == null && loaded != null && !unwanted(loaded).isEmpty()) {
             notes.add("the origin loads " + String.join(", ", unwanted(loaded))
                     + ", which would run its jobs in the copy or take part in its replication, and the configuration in the backup"
-                    + " does not say so: take it out of the copy's " + LIBRARIES + " before the copy is promoted");
+                    + " does not say so: remove it from the copy's " + LIBRARIES + " before the copy is promoted");
         }
         if (isAbsolute("log_directory", files)) {
             settings.add(new ServerSetting("log_directory", "log"));
@@ -66,7 +66,7 @@ public record CopyConfiguration(List<ServerSetting> settings, List<String> notes
                 .ifPresent(
                         directory -> notes.add(
                                 "the configuration in the backup says data_directory = '" + directory
-                                        + "', and a server that reads it starts there and not on the copy: take that line out of postgresql.conf"));
+                                        + "', and a server that reads it starts there and not on the copy: remove that line from postgresql.conf"));
         return new CopyConfiguration(settings, notes);
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.log.ReplayedSettings;
 import java.util.ArrayList;
@@ -41,8 +42,8 @@ public record RaisedSettings(List<ServerSetting> settings, List<String> notes) {
                             + " set as high as on the origin, at the backup or later: with a lower value, recovery stops or pauses forever");
         }
         if (needed.unknown() > 0) {
-            notes.add("for " + needed.unknown()
-                    + " WAL segments it is not known whether max_connections, or a similar setting that recovery needs, was raised on"
+            notes.add("for " + Plural.of(needed.unknown(), "WAL segment")
+                    + " it is not known whether max_connections, or a similar setting that recovery needs, was raised on"
                     + " the origin: if the server pauses or stops with \"insufficient parameter settings\", raise the settings that its"
                     + " log names in postgresql.auto.conf, and start it again");
         }

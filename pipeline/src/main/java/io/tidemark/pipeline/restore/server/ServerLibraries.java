@@ -30,8 +30,8 @@ public record ServerLibraries(List<ServerSetting> settings, List<String> notes) 
         String all = others.isBlank() ? PG_TDE : others + ", " + PG_TDE;
         return new ServerLibraries(
                 List.of(new ServerSetting(SETTING, all)),
-                List.of("the origin has loaded pg_tde after the backup, and recovery needs it: " + SETTING
-                        + " is set to '" + all + "' in postgresql.auto.conf. Add what else the origin has loaded"));
+                List.of("the origin loaded pg_tde after the backup, and recovery needs it: " + SETTING + " is set to '"
+                        + all + "' in postgresql.auto.conf. Add any other libraries that the origin loads"));
     }
 
     /**

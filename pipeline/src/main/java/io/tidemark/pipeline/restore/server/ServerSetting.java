@@ -9,7 +9,7 @@ package io.tidemark.pipeline.restore.server;
 public record ServerSetting(String name, String value) {
     public ServerSetting {
         if (!name.matches("[a-z_]+(\\.[a-z_]+)?") || value.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("no setting: " + name);
+            throw new IllegalArgumentException("invalid setting: " + name);
         }
     }
 

@@ -98,7 +98,7 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
      */
     Optional<String> faultOf(TimelineId left, Lsn end, String reason) {
         if (aim != Aim.END_OF_WAL && reason.equals(NO_TARGET)) {
-            return Optional.of("PostgreSQL had no recovery target any more, and has replayed all WAL up to " + end);
+            return Optional.of("PostgreSQL no longer had a recovery target, and has replayed all WAL up to " + end);
         }
         Optional<TimelinePath.Leg> leg = path.leg(left);
         Lsn fork = leg.map(TimelinePath.Leg::end).orElse(null);

@@ -4,6 +4,7 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -72,13 +73,13 @@ public record KeyPlan(
         }
         long missing = needed.stream().filter(key -> key.unavailable() != null).count();
         if (missing > 0) {
-            notes.add(missing
-                    + " principal keys cannot be fetched from here: where the restored server cannot fetch them either, it does not"
+            notes.add(Plural.of(missing, "principal key")
+                    + " cannot be fetched from here: if the restored server cannot fetch them either, it does not"
                     + " start, or its recovery ends at the first encrypted relation");
         }
         if (!replay.unread().isEmpty()) {
-            notes.add("whether the WAL changes principal keys is not known of "
-                    + replay.unread().size() + " segments, which cannot be read, "
+            notes.add("it is not known whether principal keys change in "
+                    + Plural.of(replay.unread().size(), "segment") + ", which cannot be read, "
                     + replay.unread().get(0) + " first: replay may need further keys");
         }
         rings.forEach((path, ring) -> {
@@ -159,7 +160,7 @@ public record KeyPlan(
     /** Returns the lines of the plan, without a heading. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        lines.add(relations + " encrypted relations; replayed WAL " + wal.words
+        lines.add(Plural.of(relations, "encrypted relation") + "; replayed WAL " + wal.words
                 + (versions.isEmpty() ? "" : "; key files " + versions));
         if (internalKeys != null) {
             InternalKey.Cipher cipher = internalKeys.cipher();

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.tde;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.TdeFiles.Scope;
@@ -83,8 +84,8 @@ final class OriginFiles {
                 .sorted()
                 .toList();
         if (!without.isEmpty()) {
-            throw new IntegrityFailed("capture " + capture.capture() + " has no key for " + without.size()
-                    + " encrypted relations, " + without.get(0) + " first");
+            throw new IntegrityFailed("capture " + capture.capture() + " has no key for "
+                    + Plural.of(without.size(), "encrypted relation") + ", " + without.get(0) + " first");
         }
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
+import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.restore.tde.OriginFiles.Wanted;
@@ -206,7 +207,7 @@ final class OriginKeys implements AutoCloseable {
             return this;
         }
         RelFileLocator first = without.get(0);
-        String which = without.size() + " encrypted relations, " + first + " first";
+        String which = Plural.of(without.size(), "encrypted relation") + ", " + first + " first";
         String capture =
                 "capture " + requireNonNull(files.wanted().get(first)).capture().capture();
         KeysFailed why = closed.get(TdeFiles.relationKeysName(first.database()));

@@ -200,8 +200,8 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             return changeOfRelation(file, relation, zeros);
         }
         if (file.state() != FileState.PLAIN) {
-            throw new IntegrityFailed("'" + file.path() + "' is of state " + file.state()
-                    + ", and neither of a relation nor a segment of WAL");
+            throw new IntegrityFailed("'" + file.path() + "' has state " + file.state()
+                    + ", but is neither a relation file nor a WAL segment");
         }
         return FileChange.NONE;
     }

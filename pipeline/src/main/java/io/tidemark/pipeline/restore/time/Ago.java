@@ -58,7 +58,7 @@ final class Ago {
             case "h", "hr", "hrs", "hour", "hours" -> ChronoUnit.HOURS;
             case "d", "day", "days" -> ChronoUnit.DAYS;
             case "w", "week", "weeks" -> ChronoUnit.WEEKS;
-            default -> throw new DateTimeException("'" + name + "' is none of seconds, minutes, hours, days and weeks");
+            default -> throw new DateTimeException("'" + name + "' is not seconds, minutes, hours, days or weeks");
         };
     }
 }

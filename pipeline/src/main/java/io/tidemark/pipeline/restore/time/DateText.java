@@ -134,7 +134,7 @@ record DateText(@Nullable UnaryOperator<LocalDate> found, String rest) {
                     + (readings.isEmpty()
                             ? "is not a date"
                             : "is " + readings.get(0) + " for some and " + readings.get(1)
-                                    + " for others: write the one that you mean so"));
+                                    + " for others: write the one that you mean in this form"));
         }
         return readings.get(0);
     }

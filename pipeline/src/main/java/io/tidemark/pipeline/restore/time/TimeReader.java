@@ -112,7 +112,7 @@ public final class TimeReader {
         String half = matcher.group(5);
         if (half != null) {
             if (hour < 1 || hour > 12) {
-                throw new DateTimeException("hour " + hour + " has no am and pm");
+                throw new DateTimeException("hour " + hour + " cannot have am or pm");
             }
             hour = hour % 12 + (half.toLowerCase(Locale.ROOT).equals("p") ? 12 : 0);
         }

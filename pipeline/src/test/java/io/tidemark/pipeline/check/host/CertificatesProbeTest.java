@@ -116,7 +116,7 @@ final class CertificatesProbeTest {
         assertThat(findings(late, here())).anySatisfy(finding -> {
             assertThat(finding.verdict()).isEqualTo(Verdict.WARN);
             assertThat(finding.text()).contains("our certificate", "CN=alice", "expires in 3 days");
-            assertThat(finding.hint()).contains("nothing has to be restarted");
+            assertThat(finding.hint()).contains("no restart is needed");
         });
     }
 

@@ -195,7 +195,7 @@ final class HostProbesTest {
         });
         assertThat(findings(dataDirectory(directory, 78L))).first().satisfies(finding -> {
             assertThat(finding.kind()).isEqualTo(FailureKind.INTEGRITY);
-            assertThat(finding.text()).contains("of system 77", "of system 78");
+            assertThat(finding.text()).contains("to system 77", "to system 78");
         });
     }
 

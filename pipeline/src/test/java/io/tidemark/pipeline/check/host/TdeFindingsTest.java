@@ -172,7 +172,7 @@ final class TdeFindingsTest {
                 .singleElement()
                 .satisfies(finding -> {
                     assertThat(finding.kind()).isEqualTo(FailureKind.INTEGRITY);
-                    assertThat(finding.text()).contains("WITHOUT pg_tde", "1 relations", "base/5/16445");
+                    assertThat(finding.text()).contains("WITHOUT pg_tde", "1 relation here", "base/5/16445");
                     assertThat(finding.hint()).contains("shared_preload_libraries", "tde checksums " + data);
                 });
         loaded = server("pg_tde,auto_explain");
@@ -251,7 +251,7 @@ final class TdeFindingsTest {
                     .filteredOn(finding -> finding.verdict() == Verdict.WARN)
                     .extracting(Finding::text)
                     .satisfiesExactly(
-                            locked -> assertThat(locked).contains("may lock 65536 bytes", "131072 at least"),
+                            locked -> assertThat(locked).contains("may lock 65536 bytes", "at least 131072"),
                             dumped -> assertThat(dumped).endsWith("core_pattern is core"));
 
             limits(server, "0", "131072");

@@ -78,7 +78,7 @@ final class VaultTermsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "20, 32, OK, is good for 20 days",
+        "20, 32, OK, is valid for 20 days",
         "7, 32, WARN, expires in 7 days",
         "29, 365, WARN, expires in 29 days",
         "0, 32, WARN, expires in 0 min"
@@ -90,7 +90,7 @@ final class VaultTermsTest {
 
         assertThat(findings).extracting(Finding::verdict).containsExactly(Verdict.OK, verdict);
         assertThat(findings.get(0).text())
-                .isEqualTo("provider \"safe\": the server's certificate is good for 100 days");
+                .isEqualTo("provider \"safe\": the server's certificate is valid for 100 days");
         assertThat(findings.get(1).text()).startsWith("provider \"safe\": our token " + words);
         assertThat(vault.requests()).singleElement().asString().startsWith("GET /v1/auth/token/lookup-self ");
     }
@@ -111,7 +111,8 @@ final class VaultTermsTest {
 
         assertThat(findings).extracting(Finding::verdict).containsExactly(Verdict.WARN, Verdict.SKIPPED);
         assertThat(findings.get(0).text()).contains("the server's certificate", "CN=vault", "expires in 3 days");
-        assertThat(findings.get(1).text()).contains("our token may not say", "HTTP 403: permission denied");
+        assertThat(findings.get(1).text())
+                .contains("our token is not allowed to report", "HTTP 403: permission denied");
     }
 
     @Test

@@ -55,7 +55,7 @@ final class AbsenceProbeTest {
         Finding ceph = finding(CEPH, AbsenceProbeTest::refused);
 
         assertThat(amazon.verdict()).isEqualTo(Verdict.FAIL);
-        assertThat(amazon.text()).contains("a recovery would wait there for ever", Fixture.SYSTEM + "/wal/FFFFFFFF/");
+        assertThat(amazon.text()).contains("a recovery would wait there forever", Fixture.SYSTEM + "/wal/FFFFFFFF/");
         assertThat(amazon.hint()).contains("s3:ListBucket on arn:aws:s3:::b", "deploy/policies/restore.json");
         assertThat(ceph.hint()).contains("s3:ListBucket on arn:aws:s3:::b", "Ceph", "s3:prefix");
     }

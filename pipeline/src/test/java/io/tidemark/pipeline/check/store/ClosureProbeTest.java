@@ -103,7 +103,7 @@ final class ClosureProbeTest {
 
         assertThat(only()).satisfies(finding -> {
             assertThat(finding.kind()).isEqualTo(FailureKind.INTEGRITY);
-            assertThat(finding.text()).contains("does not open");
+            assertThat(finding.text()).contains("cannot be decrypted");
         });
     }
 

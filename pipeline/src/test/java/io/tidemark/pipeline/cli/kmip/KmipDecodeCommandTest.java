@@ -119,7 +119,7 @@ final class KmipDecodeCommandTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.INTEGRITY);
         assertThat(ended.out()).isEmpty();
-        assertThat(ended.err()).contains("no valid TTLV: KeyBlock at offset 0 announces 48 bytes, and 47 are left");
+        assertThat(ended.err()).contains("not valid TTLV: KeyBlock at offset 0 announces 48 bytes, and 47 are left");
         assertThat(bench.run("kmip", "decode", "48656c6c6f2c20776f726c6421").code())
                 .isEqualTo(ExitCode.INTEGRITY);
     }

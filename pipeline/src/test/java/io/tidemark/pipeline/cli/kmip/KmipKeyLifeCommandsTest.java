@@ -86,7 +86,7 @@ final class KmipKeyLifeCommandsTest {
 
         Ended again = kms.run("create", "--name", "n");
         assertThat(again.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(again.err()).contains("there is a key named \"n\" already", "pg_tde uses neither");
+        assertThat(again.err()).contains("there is a key named \"n\" already", "pg_tde cannot use two keys");
         assertThat(kms.kms.ids()).hasSize(1);
     }
 
@@ -111,7 +111,7 @@ final class KmipKeyLifeCommandsTest {
         assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
         assertThat(ended.err())
                 .contains(
-                        "whether the server has done it is not known",
+                        "it is not known whether the server carried it out",
                         "HINT: `tidemark kmip locate --name n` shows its state");
         assertThat(kms.kms.ids()).as("made, and not made again").hasSize(1);
     }
@@ -139,7 +139,7 @@ final class KmipKeyLifeCommandsTest {
             assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
             assertThat(ended.err())
                     .contains(
-                            "whether the server has done it is not known",
+                            "it is not known whether the server carried it out",
                             "HINT: `tidemark kmip get " + id + "` shows its state");
             assertThat(kms.kms.state(id)).isNotEqualTo(State.PRE_ACTIVE);
         }
@@ -256,7 +256,7 @@ final class KmipKeyLifeCommandsTest {
 
         Ended done = kms.run("destroy", id, "--yes");
         assertThat(done.code()).as(done.err()).isEqualTo(ExitCode.DONE);
-        assertThat(done.out()).contains("destroyed: key " + id, "does not know it any more");
+        assertThat(done.out()).contains("destroyed: key " + id, "no longer knows it");
         assertThat(kms.kms.state(id)).isEqualTo(State.DESTROYED);
         assertThat(kms.run("destroy", id, "--yes").code()).isEqualTo(ExitCode.KEYS);
     }

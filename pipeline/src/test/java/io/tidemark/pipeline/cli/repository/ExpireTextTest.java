@@ -58,10 +58,10 @@ final class ExpireTextTest {
         assertThat(ExpireText.lines(report(List.of(), 0, RunMode.DRY_RUN)))
                 .containsExactly(
                         "repository \"paris\", nothing was changed",
-                        "  expired       20261120T020000Z-0a1b2c  no rule keeps it; goes from 2026-12-04T02:00:00Z on",
+                        "  expired       20261120T020000Z-0a1b2c  no rule keeps it; deleted after 2026-12-04T02:00:00Z",
                         "  kept          20261127T020000Z-0a1b2c  it is the newest; it is one of the last 1",
-                        "  WAL           12 segments have expired, 2 would go",
-                        "  deleted       3 objects, 3.0 MiB would go");
+                        "  WAL           12 segments have expired, 2 would be deleted",
+                        "  deleted       3 objects, 3.0 MiB would be deleted");
     }
 
     @Test

@@ -173,7 +173,7 @@ final class TdeChecksumsCommandTest {
         Files.delete(place.path("pg_tblspc/16501"));
 
         assertThat(noTablespace.code()).isEqualTo(ExitCode.REFUSED);
-        assertThat(noTablespace.err()).contains("16501 leads nowhere");
+        assertThat(noTablespace.err()).contains("16501 is a broken link");
         assertThat(place.run("tde", "checksums", "base").code()).isEqualTo(ExitCode.USAGE);
     }
 

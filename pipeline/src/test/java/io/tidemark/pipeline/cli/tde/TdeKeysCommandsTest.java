@@ -104,7 +104,7 @@ final class TdeKeysCommandsTest {
         Ended ended = place.run("tde", "keys", "pg_tde", "--keyring", "other.per");
 
         assertThat(ended.code()).isEqualTo(ExitCode.KEYS);
-        assertThat(ended.out()).contains("basic-server-2", "stay closed", "00000001:0/900000  encrypted");
+        assertThat(ended.out()).contains("basic-server-2", "not decrypted", "00000001:0/900000  encrypted");
     }
 
     @Test

@@ -594,9 +594,9 @@ final class ConfigurationReaderTest {
                 .asString()
                 .startsWith("tidemark.yaml:1: anchors and aliases");
         assertThat(faults("limits:\n  memory: !!str 64MiB\n", NO_ENVIRONMENT))
-                .containsExactly("tidemark.yaml:2: tags are not taken here");
+                .containsExactly("tidemark.yaml:2: tags are not supported");
         assertThat(faults("limits: {}\n---\nlimits: {}\n", NO_ENVIRONMENT))
-                .contains("tidemark.yaml:2: only one YAML document is taken");
+                .contains("tidemark.yaml:2: only one YAML document is allowed");
         assertThat(faults("limits:\n  memory: 64MiB\n  memory: 64MiB\n", NO_ENVIRONMENT))
                 .containsExactly("tidemark.yaml:3: limits.memory is given twice");
         assertThat(faults("limits:\n  memory: 64MiB\nlimits:\n  workers: 1\n", NO_ENVIRONMENT))

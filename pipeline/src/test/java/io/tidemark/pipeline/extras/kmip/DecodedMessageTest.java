@@ -77,7 +77,7 @@ final class DecodedMessageTest {
         assertThatThrownBy(() -> decoded("4200780F00000000"))
                 .isInstanceOf(IntegrityFailed.class)
                 .hasMessage(
-                        "no valid TTLV: RequestMessage at offset 0 is of unknown type 0x0F: types are 0x01 to 0x0B");
+                        "not valid TTLV: RequestMessage at offset 0 is of unknown type 0x0F: types are 0x01 to 0x0B");
         assertThatThrownBy(() -> decoded("4200780100000010 42006A0200000008 0000000100000000"))
                 .hasMessageContaining("ProtocolVersionMajor at offset 8 has a length of 8, which no Integer has: 4");
         assertThatThrownBy(() -> decoded("42007801 00000020 42006A02 00000004 00000001 00000000"))

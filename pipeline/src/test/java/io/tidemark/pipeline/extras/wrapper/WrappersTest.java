@@ -224,7 +224,7 @@ final class WrappersTest {
 
         assertThatThrownBy(() -> archive("touch ARCHIVE/ran; cat %p > ARCHIVE/%f", Plaintext.IN_A_PIPE))
                 .isInstanceOf(IntegrityFailed.class)
-                .hasMessageContaining("has no keys of WAL");
+                .hasMessageContaining("has no WAL keys");
         assertThat(directory.resolve("archive/ran")).doesNotExist();
         Files.write(segment, plain);
         archive("cat %p > ARCHIVE/%f", Plaintext.IN_A_PIPE);

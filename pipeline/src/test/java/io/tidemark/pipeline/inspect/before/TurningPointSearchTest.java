@@ -99,7 +99,7 @@ final class TurningPointSearchTest {
         UndoneStatement statement = UndoneStatement.parse("delete from orders");
 
         assertThatThrownBy(() -> find(statement, Candidates.Choice.NOBODY))
-                .hasMessageContaining("21 transactions fit")
+                .hasMessageContaining("21 transactions match")
                 .extracting(ErrorText::of)
                 .asString()
                 .contains("--lsn " + accident + " --exclusive");

@@ -110,7 +110,7 @@ class KeysetCareTest {
         ObjectStore down = FaultyStore.of(second, Fault.put().named("00000002").fails(DOWN));
         assertThatThrownBy(() -> rotateRequired(first, down))
                 .isInstanceOf(StoreFailed.class)
-                .hasMessageContaining("has not got keyset generation 2");
+                .hasMessageContaining("did not receive keyset generation 2");
 
         RotationReport report = rotateRequired(first, second);
 

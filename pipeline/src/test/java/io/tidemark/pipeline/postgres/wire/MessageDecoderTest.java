@@ -84,7 +84,7 @@ final class MessageDecoderTest {
         assertThatThrownBy(() -> channel.writeInbound(Unpooled.wrappedBuffer(ServerBytes.header(type, length))))
                 .hasRootCauseInstanceOf(PostgresFailed.class)
                 .rootCause()
-                .hasMessageContaining("is not PostgreSQL's protocol")
+                .hasMessageContaining("does not follow PostgreSQL's protocol")
                 .hasMessageContaining(Integer.toUnsignedString(length))
                 .hasMessageContaining("the limit is");
         assertThat(channel.finish()).isFalse();

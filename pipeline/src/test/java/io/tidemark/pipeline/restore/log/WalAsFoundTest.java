@@ -304,7 +304,7 @@ final class WalAsFoundTest {
                 .hasMessageContaining(OUTAGE + " on the way to the target")
                 .hasMessageContaining("another principal key");
         assertThat(bench.plan(sources(), KeyChoice.ORIGINS).notes())
-                .anySatisfy(note -> assertThat(note).contains("whether the WAL changes principal keys is not known"));
+                .anySatisfy(note -> assertThat(note).contains("it is not known whether principal keys change"));
     }
 
     private KeySources sources() {

@@ -47,7 +47,7 @@ final class CopyConfigurationTest {
         CopyConfiguration copy = CopyConfiguration.of("pg_cron", NONE, List.of());
 
         assertThat(copy.settings()).isEmpty();
-        assertThat(copy.notes()).singleElement().asString().contains("take it out");
+        assertThat(copy.notes()).singleElement().asString().contains("remove it from");
         assertThat(CopyConfiguration.of("pg_stat_statements", NONE, List.of()).notes())
                 .isEmpty();
     }

@@ -38,8 +38,8 @@ record RehearsalRecorder(CommandContext context, RestoreOperation restore, Audie
                 }
                 prune(repository);
             } catch (RuntimeException failure) {
-                audience.remark("the rehearsal could record nothing in repository \"" + settings.name()
-                        + "\", so info and the alerts do not know it: "
+                audience.remark("the rehearsal could not be recorded in repository \"" + settings.name()
+                        + "\", so info and the alerts do not show it: "
                         + SystemWords.of(failure).lines().findFirst().orElse(""));
             }
         }
