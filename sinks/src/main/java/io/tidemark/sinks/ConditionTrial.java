@@ -120,7 +120,7 @@ public final class ConditionTrial {
                 .then(Mono.defer(() -> writer(name)))
                 .flatMap(now -> now == writer
                         ? Mono.empty()
-                        : Mono.error(unsuitable(first, "a put that was refused has replaced the object nevertheless")));
+                        : Mono.error(unsuitable(first, "a put was refused, but replaced the object anyway")));
     }
 
     private Throwable nobodyMadeIt(PutKind kind, List<WriterAnswer> all, Throwable missing) {

@@ -135,7 +135,7 @@ public final class KmipClient implements AutoCloseable {
         return Mono.usingWhen(
                 dialer.dial(host, now, Connection.Owner.NOBODY),
                 dialed -> examined(host, now, dialed),
-                dialed -> Mono.fromRunnable(() -> dialed.connection().close("the examination is over")));
+                dialed -> Mono.fromRunnable(() -> dialed.connection().close("the examination has ended")));
     }
 
     private TimedOut unexamined(Attempt attempt) {

@@ -82,7 +82,7 @@ final class Refusal {
                 new ServerRefused(
                         attempt,
                         "the server did not understand it (" + refused.reason() + ")" + words(refused),
-                        "see which versions the server has, and whether its log says more",
+                        "check which versions the server supports, and whether its log says more",
                         code);
             case OTHER ->
                 new ServerRefused(

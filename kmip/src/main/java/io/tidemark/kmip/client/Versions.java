@@ -108,7 +108,7 @@ final class Versions {
                     attempt,
                     "no version of KMIP in common: it lists "
                             + (listed.isEmpty() ? "none of " + shown(ProtocolVersion.SUPPORTED) : shown(listed)),
-                    "enable one of these versions at the server: " + shown(ProtocolVersion.SUPPORTED));
+                    "enable one of these versions on the server: " + shown(ProtocolVersion.SUPPORTED));
         }
         return known;
     }

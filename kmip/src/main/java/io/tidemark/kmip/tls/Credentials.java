@@ -82,9 +82,9 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
         try {
             return password.read();
         } catch (CharacterCodingException e) {
-            throw unusable(file, "its password is not text in UTF-8 or UTF-16", "check the file of the password", e);
+            throw unusable(file, "its password is not text in UTF-8 or UTF-16", "check the password file", e);
         } catch (IOException e) {
-            throw unusable(file, "its password cannot be read: " + e, "check the file of the password", e);
+            throw unusable(file, "its password cannot be read: " + e, "check the password file", e);
         }
     }
 
@@ -119,7 +119,7 @@ record Credentials(List<X509Certificate> certificates, List<PrivateKey> keys) {
                 if (found.isEmpty()) {
                     throw new UnusableFile(
                             "the certificate that begins on line " + block.line() + " cannot be read",
-                            "get it again from its authority");
+                            "get a new copy from its authority");
                 }
                 certificates.addAll(found);
             } else if (block.isPrivateKey() && wanted == Wanted.CERTIFICATES_AND_KEYS) {

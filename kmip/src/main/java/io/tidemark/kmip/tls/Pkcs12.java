@@ -33,7 +33,7 @@ final class Pkcs12 {
             throw opens
                     ? new UnusableFile("it is neither PEM nor DER nor PKCS#12", "convert it with openssl pkcs12")
                     : new UnusableFile(
-                            "the PKCS#12 store cannot be decrypted with the password", "check the password's file");
+                            "the PKCS#12 store cannot be decrypted with the password", "check the password file");
         } catch (GeneralSecurityException | IllegalArgumentException | IllegalStateException e) {
             throw new UnusableFile("the PKCS#12 store cannot be read", "write it again with openssl pkcs12");
         }

@@ -101,7 +101,7 @@ final class PrivateKeys {
     }
 
     static UnusableFile wrongPassword() {
-        return new UnusableFile("the private key cannot be decrypted with the password", "check the password's file");
+        return new UnusableFile("the private key cannot be decrypted with the password", "check the password file");
     }
 
     @SuppressWarnings("UnusedException") // the JDK's exception may quote the content

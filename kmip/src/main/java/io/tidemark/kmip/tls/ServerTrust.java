@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: RFC 9525, Verifying Service Identity; JDK 17, Java Secure Socket Extension Reference Guide.
  */
 final class ServerTrust extends X509ExtendedTrustManager {
-    private static final String AGAIN = "let the authority issue the server's certificate again";
+    private static final String AGAIN = "have the authority reissue the server's certificate";
 
     private final X509ExtendedTrustManager rules;
     private final TrustAnchors anchors;

@@ -41,7 +41,7 @@ final class ArchiveEvent {
     static final EventKind STANDBY_TOLD_ABSENT = new EventKind(
             "TM-ARC-015",
             Severity.ERROR,
-            "it is not known whether the archive has the file: it is reported as absent, because a standby asks again later");
+            "it is not known whether the archive has the file: it is reported as absent, because a standby will ask again later");
     static final EventKind DELIVERED_PLAIN = new EventKind(
             "TM-ARC-016",
             Severity.WARN,
@@ -83,8 +83,7 @@ final class ArchiveEvent {
     static final EventKind OPTIONAL_BACK = new EventKind(
             "TM-ARC-032",
             Severity.WARN,
-            "optional repository answers again: run 'tidemark copy --to' with its name, which brings what it has"
-                    + " missed");
+            "optional repository answers again: run 'tidemark copy --to' with its name to copy what it has missed");
 
     static final EventKind STORE_AWAY = new EventKind(
             "TM-ARC-051",

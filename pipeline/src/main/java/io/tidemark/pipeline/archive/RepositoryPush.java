@@ -205,7 +205,7 @@ final class RepositoryPush {
             return Mono.empty();
         }
         return Mono.error(new IntegrityFailed(
-                foreign.name() + " and " + receipt.name() + " in " + repository + " are both held by other objects: "
+                foreign.name() + " and " + receipt.name() + " in " + repository + " are both taken by other objects: "
                         + foreign.why(),
                 "another program writes to the repository, or its disk is failing"));
     }

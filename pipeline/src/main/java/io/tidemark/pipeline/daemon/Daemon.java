@@ -153,7 +153,7 @@ public final class Daemon {
     private Mono<Void> untilEnd(Serving serving) {
         events.report(Event.of(DaemonEvent.READY).with("socket", setup.place().socket()));
         Mono<End> end = Mono.firstWithSignal(
-                over.asMono(), serving.listener().ended().thenReturn(new End("nobody can reach its socket", null)));
+                over.asMono(), serving.listener().ended().thenReturn(new End("its socket cannot be reached", null)));
         return Mono.fromRunnable(systemd::ready)
                 .subscribeOn(files)
                 .then(end)

@@ -136,7 +136,7 @@ final class Reception implements CallHandler {
                     }
                     return new CallOutcome.Ended(0);
                 });
-            default -> Mono.just(new CallOutcome.Declined("this daemon does not know the question " + question));
+            default -> Mono.just(new CallOutcome.Declined("this daemon does not know the request " + question));
         };
     }
 }

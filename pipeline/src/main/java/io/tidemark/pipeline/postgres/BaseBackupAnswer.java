@@ -184,7 +184,7 @@ final class BaseBackupAnswer {
                     require(data.readableBytes() == Long.BYTES, "a progress report of another length");
                     yield new BaseBackupMessage.Progressed(data.readLong());
                 }
-                case 'd' -> throw violation("data that belong to no archive");
+                case 'd' -> throw violation("data outside of any archive");
                 default -> throw violation("CopyData of type 0x" + Integer.toHexString(type & 0xff));
             };
         } finally {

@@ -95,7 +95,7 @@ final class Targets implements AutoCloseable {
         if (marks.abandoned().contains(timeline)) {
             throw new RefusedForSafety(
                     where + " is on timeline " + timeline.number() + ", which is abandoned",
-                    "stream from the server that is production");
+                    "stream from the production server");
         }
         if (!later.isEmpty()) {
             throw new RefusedForSafety(

@@ -193,7 +193,7 @@ final class S3Failure {
         return answer.statusCode() == TEMPORARY && (there.equals(UNKNOWN) || there.equals(region()))
                 ? new StoreUnavailable(
                         said
-                                + "\nHINT: was the bucket made just now? Its name is known everywhere after some hours; until then"
+                                + "\nHINT: was the bucket made just now? Its name is known everywhere after a few hours; until then"
                                 + " the repository's s3.region leads to it",
                         answer)
                 : new StoreUnsuitable(
@@ -237,7 +237,7 @@ final class S3Failure {
             return new AccessRefused(
                     start + ": no credentials were found" + CredentialSource.whyNone(text)
                             + "\nHINT: the repository's s3.access-key and s3.secret-key, a profile in ~/.aws, the"
-                            + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or an instance's role give them",
+                            + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or an instance's role can provide them",
                     error);
         }
         return new StoreUnavailable(start + ": " + credentials.withoutSecrets(silence(error, text)), error);

@@ -23,7 +23,8 @@ final class S3Hints {
         return (tiered
                         ? "Intelligent-Tiering has moved the object to an archive tier, since nobody read it"
                         : "the object is in an archive class (Glacier)")
-                + "; it can be read some hours after: aws s3api restore-object --bucket " + settings.bucket()
+                + "; it can be read a few hours after this command: aws s3api restore-object --bucket "
+                + settings.bucket()
                 + " --key '" + key + "' --restore-request '" + (tiered ? "{}" : "{\"Days\": 7}")
                 + "'. A restore needs many objects: S3 Batch Operations do it for all below a prefix. Then "
                 + (tiered

@@ -184,7 +184,7 @@ public final class Upload<R> implements CoreSubscriber<ByteBuf> {
         }
         if (part == null) {
             buffer.release();
-            fail(new IllegalStateException("the body gave bytes that nobody asked for"));
+            fail(new IllegalStateException("the body delivered bytes that were not requested"));
             return;
         }
         received += buffer.readableBytes();

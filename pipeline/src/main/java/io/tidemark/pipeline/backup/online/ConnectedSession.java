@@ -97,7 +97,7 @@ public record ConnectedSession(
                                         + sql.server().where()
                                         + " is in the data directory (allow_in_place_tablespaces): PostgreSQL "
                                         + sql.server().majorVersion() + " would leave it out of the backup",
-                                "move what is in it to another tablespace and drop it, or back up the stopped server's directory"
+                                "move its contents to another tablespace and drop it, or back up the stopped server's directory"
                                         + " (--from-directory), which has it")));
     }
 

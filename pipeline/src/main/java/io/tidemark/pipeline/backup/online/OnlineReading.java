@@ -205,7 +205,7 @@ public final class OnlineReading implements AutoCloseable {
 
     private List<Piece> begin(BaseBackupMessage.Begun start) {
         if (begun != null) {
-            throw new IntegrityFailed("the server began the backup twice");
+            throw new IntegrityFailed("the server started the backup twice");
         }
         begun = start;
         torn = new TornPages(start.start());

@@ -81,7 +81,7 @@ public record DataDirectory(
             throw new RefusedForSafety(
                     root + " was not shut down cleanly: pg_control says '" + control.state() + "'",
                     "if this is the server's own directory and not a copy of it, start the server and stop it with pg_ctl stop -m fast;"
-                            + " a copy that is started takes part in what the server does");
+                            + " a copy that is started may archive and replicate as the server does");
         }
         for (String name : new String[] {"backup_label", "tablespace_map"}) {
             if (Files.exists(root.resolve(name))) {

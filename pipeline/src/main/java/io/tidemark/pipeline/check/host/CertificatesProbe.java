@@ -110,7 +110,7 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
                             + (facts.left(clock.instant()).isNegative()
                                     ? "expired at " + facts.notAfter()
                                     : "expires in " + days(facts)),
-                    "renew it in time: changed files are read again, so no restart is needed");
+                    "renew it before it expires: changed files are read again, so no restart is needed");
         }
     }
 

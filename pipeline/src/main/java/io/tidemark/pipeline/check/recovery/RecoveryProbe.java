@@ -129,7 +129,7 @@ public record RecoveryProbe(
                 : Finding.warning(
                         probe,
                         text + ", and should be at most " + WaitingWal.time(allowed) + " old",
-                        "tidemark backup; find out why none was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
+                        "tidemark backup; find out why no backup was taken (`tidemark daemon status` for scheduled ones, otherwise cron's"
                                 + " mail). If backups are meant to be less frequent, set cluster." + cluster.name()
                                 + ".backup.max-age");
         return finding.with(Map.of("backupAgeSeconds", age.toSeconds(), "backupMaxAgeSeconds", allowed.toSeconds()));

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * follow. */
 public record RivalsProbe(CheckedRepository checked) implements Probe {
     private static final String HINT =
-            "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out whose"
-                    + " rows are right: tidemark restore --dry-run shows both branches, and restores either one, whole, with --branch. A"
+            "a server was set back in time, for example by a snapshot of its machine, or two servers archive one timeline. Find out which branch has the right rows: tidemark restore --dry-run shows both branches, and restores either one, whole, with --branch. A"
                     + " server whose WAL is refused archives again once it is promoted to a new timeline; then take a backup of it."
                     + " Delete nothing: both are needed to compare";
 

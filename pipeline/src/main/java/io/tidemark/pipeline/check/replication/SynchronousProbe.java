@@ -130,7 +130,7 @@ public record SynchronousProbe(
         } else {
             report.fail(
                     FailureKind.POSTGRES,
-                    "a commit at " + message + " has returned, but " + repository + " does not have it",
+                    "a commit at " + message + " returned, but " + repository + " does not have it",
                     "does another program connect under the receiver's name, or does the receiver have other repositories?");
         }
     }

@@ -249,7 +249,7 @@ public record RoundTripProbe(
                     FailureKind.INTEGRITY,
                     "WAL segment " + point.segment() + " in repository \"" + repository.name()
                             + "\" is from another server: it does not have the restore point that this server has just written",
-                    "two servers of one system archive into one repository: find out which one should, and promote the other"
+                    "two servers of one system archive into the same repository: find out which one should, and promote the other"
                             + " one to a timeline of its own");
         }
     }

@@ -60,13 +60,13 @@ public record LifecycleProbe(CheckedRepository checked) implements Probe {
                 report.warn(
                         checked + ": " + which + " deletes objects " + when
                                 + ", also those that a backup or a restore still needs",
-                        "leave deleting to tidemark: remove the rule, or restrict it to noncurrent versions and unfinished"
+                        "let Tidemark do the deleting: remove the rule, or restrict it to noncurrent versions and unfinished"
                                 + " uploads");
             case ARCHIVED ->
                 report.warn(
                         checked + ": " + which + " moves objects to an archive class " + when
                                 + "; a restore would first have to wait for hours until they are thawed",
-                        "remove the rule; classes that are read at once (STANDARD_IA, GLACIER_IR) are fine");
+                        "remove the rule; classes that can be read immediately (STANDARD_IA, GLACIER_IR) are fine");
             case ARCHIVED_IF_UNREAD ->
                 report.warn(
                         checked + ": the Intelligent-Tiering configuration \"" + rule.name() + "\" moves objects"

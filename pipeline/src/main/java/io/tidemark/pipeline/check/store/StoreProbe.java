@@ -59,7 +59,7 @@ public record StoreProbe(
         checked.examine(report, this::tryStore);
         if (checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null) {
             report.warn(
-                    checked + " does not keep writers from replacing each other's objects; only node "
+                    checked + " does not stop writers from replacing each other's objects; only node "
                             + bucket.singleWriter() + " may write (s3.single-writer)",
                     "a store with conditional writes protects against a second server and a second process");
         }
@@ -125,7 +125,7 @@ public record StoreProbe(
             report.warn(
                     checked + ": put, conditional put, get and list work in " + where + ", delete does not: "
                             + Finding.text(refused),
-                    "archiving needs no delete; expire does, with these or other credentials. " + name
+                    "archiving does not need to delete; expire does, with these or other credentials. " + name
                             + " is left and may be deleted");
         }
     }

@@ -56,7 +56,7 @@ final class KmipLocateCommand implements Verb {
     @Nullable
     String type;
 
-    @Option(names = "--max", paramLabel = "N", description = "The highest number of results, 1 to 1000 (default: 100).")
+    @Option(names = "--max", paramLabel = "N", description = "The maximum number of results, 1 to 1000 (default: 100).")
     int most = 100;
 
     @Option(names = "--json", description = "Print one JSON object.")

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 /** The command {@code expire}: removes what no rule of the retention policy keeps, after a grace time. */
 @Command(
         name = "expire",
-        header = "Removes the backups and the WAL that the retention does not keep.",
+        header = "Removes the backups and the WAL that the retention policy does not keep.",
         description =
                 "Removes the backups and the WAL that no rule of cluster.<name>.retention keeps, and says why each backup"
                         + " stays or goes. Expired backups and WAL are kept for the grace period (retention.grace), and can be brought"

@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
 /** The command {@code repair}: removes what interrupted runs have left. */
 @Command(
         name = "repair",
-        header = "Removes what interrupted runs have left.",
+        header = "Removes what interrupted runs have left behind.",
         description =
-                "Removes what interrupted runs have left: old temporary files and multipart uploads, and the packs of backups"
+                "Removes what interrupted runs have left behind: old temporary files and multipart uploads, and the packs of backups"
                         + " whose deadline has passed. WAL that was archived encrypted, because pg_tde's principal key could not be"
                         + " reached, is removed a day after a repair has found that the converted segment has the same content. If the"
                         + " store locks objects, the locks of all objects that kept backups need are renewed. Needs the permission to"

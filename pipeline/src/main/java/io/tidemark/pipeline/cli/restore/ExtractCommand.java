@@ -73,7 +73,7 @@ public final class ExtractCommand implements Verb {
 
     @Option(
             names = "--allow-plaintext-file",
-            description = "Write the rows although pg_tde encrypts the cluster. The file is not encrypted.")
+            description = "Write the rows even though pg_tde encrypts the cluster. The file is not encrypted.")
     boolean allowPlaintext;
 
     @Option(names = "--pg-dump", paramLabel = "FILE", description = "The program pg_dump, if it is not found.")

@@ -31,13 +31,12 @@ final class OldClusterOptions {
     @Option(
             names = "--assume-stopped",
             description =
-                    "With --in-place or --delta: continue even if there is a postmaster.pid. Make sure first that no server runs"
-                            + " there, in another container or on another host either.")
+                    "With --in-place or --delta: continue even if there is a postmaster.pid. First make sure that no server is running there, including in another container or on another host.")
     boolean assumeStopped;
 
     @Option(
             names = "--empty-other-databases",
-            description = "With --database: restore over production although the other databases lose their data.")
+            description = "With --database: restore over production even though the other databases lose their data.")
     boolean emptyOtherDatabases;
 
     OldCluster said(Path workingDirectory, RestoreRequest.Onto onto, List<String> databases) {

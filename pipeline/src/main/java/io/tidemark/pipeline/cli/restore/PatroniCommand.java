@@ -22,13 +22,13 @@ public final class PatroniCommand {
                 names = "--datadir",
                 paramLabel = "DIR",
                 required = true,
-                description = "The data directory. Patroni gives it.")
+                description = "The data directory. Patroni passes it.")
         String directory = "";
 
         @Option(
                 names = "--scope",
                 paramLabel = "NAME",
-                description = "Patroni gives it. It has no effect: --cluster names the cluster.")
+                description = "Patroni passes it. It has no effect: --cluster names the cluster.")
         @Nullable
         String scope;
 
@@ -70,7 +70,7 @@ public final class PatroniCommand {
         @Option(
                 names = "--connstring",
                 paramLabel = "CONNINFO",
-                description = "The leader, which is asked for its timeline; empty if there is none. Patroni gives it.")
+                description = "The leader, which is asked for its timeline; empty if there is none. Patroni passes it.")
         String leader = "";
 
         @Option(

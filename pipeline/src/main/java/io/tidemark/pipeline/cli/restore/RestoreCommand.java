@@ -97,7 +97,7 @@ public final class RestoreCommand implements Verb {
     @Option(
             names = "--yes",
             description =
-                    "With --before: restore without a question. If several transactions match a DELETE or an UPDATE, the command fails.")
+                    "With --before: restore without asking. If several transactions match a DELETE or an UPDATE, the command fails.")
     boolean yes;
 
     @Option(
@@ -309,7 +309,7 @@ public final class RestoreCommand implements Verb {
                 + Amounts.time(Duration.ofSeconds(estimate.fileSeconds())) + ", replay "
                 + Amounts.time(Duration.ofSeconds(estimate.replaySeconds())) + ", by the rehearsal of "
                 + estimate.rehearsed().truncatedTo(ChronoUnit.SECONDS) + " on " + estimate.host()
-                + (estimate.rough() ? "; a rough guess, because that one had much less to do" : "");
+                + (estimate.rough() ? "; a rough guess, because that rehearsal was much smaller" : "");
     }
 
     static RootExpectation expectation(String root) {

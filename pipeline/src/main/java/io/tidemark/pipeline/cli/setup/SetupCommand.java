@@ -69,7 +69,7 @@ public final class SetupCommand implements Verb {
     @Option(
             names = "--data-directory",
             paramLabel = "DIR",
-            description = "Which server is meant, if several run on this host.")
+            description = "Which server to use, if several run on this host.")
     @Nullable
     Path dataDirectory;
 
@@ -80,7 +80,7 @@ public final class SetupCommand implements Verb {
     @Nullable
     String connection;
 
-    @Option(names = "--yes", description = "Do what the plan says, without a question.")
+    @Option(names = "--yes", description = "Carry out the plan without asking.")
     boolean yes;
 
     @Option(names = "--dry-run", description = "Show the plan, and change nothing.")

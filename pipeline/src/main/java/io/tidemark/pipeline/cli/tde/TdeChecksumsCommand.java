@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "checksums",
         description =
                 "Verifies the checksum of every page of every relation in a stopped data directory or a copy, plain and"
-                        + " encrypted ones. Names each file with bad pages and their block numbers, and each that is neither plain nor"
-                        + " has a key. Exits with 4 if there are any, and with 5 if a key is missing.",
+                        + " encrypted ones. Names each file with bad pages and their block numbers, and each encrypted file that has no key. Exits with 4 if there are any, and with 5 if a key is missing.",
         footer = {"tidemark tde checksums $PGDATA", "tidemark tde checksums copy --pg-tde pg_tde --json"})
 final class TdeChecksumsCommand implements Verb {
     private static final int MOST_SPANS = 10;

@@ -39,8 +39,7 @@ final class TdeDecryptRelationCommand implements Verb {
             names = "--path",
             paramLabel = "PATH",
             description =
-                    "The file's path in its data directory, such as base/5/16432_fsm.1, if it is now in another place. Only this "
-                            + "path says to which relation it belongs, and which blocks it has.")
+                    "The file's path in its data directory, such as base/5/16432_fsm.1, if it is now in another place. Only this path says which relation it belongs to, and which blocks it has.")
     @Nullable
     String path;
 

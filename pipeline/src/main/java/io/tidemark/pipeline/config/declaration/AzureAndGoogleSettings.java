@@ -32,7 +32,7 @@ public final class AzureAndGoogleSettings {
             new SettingType.KeyPrefix(),
             null,
             Disclosure.OPEN,
-            "The text with which all names in the container begin. The cluster's name follows as the next part.",
+            "The prefix of all names in the container. The cluster's name follows as the next part.",
             "prod/");
     public static final Setting<URI> AZURE_ENDPOINT = new Setting<>(
             "repository.*.azure.endpoint",
@@ -108,7 +108,7 @@ public final class AzureAndGoogleSettings {
             new SettingType.KeyPrefix(),
             null,
             Disclosure.OPEN,
-            "The text with which all names in the bucket begin. The cluster's name follows as the next part.",
+            "The prefix of all names in the bucket. The cluster's name follows as the next part.",
             "prod/");
     public static final Setting<URI> GCS_ENDPOINT = new Setting<>(
             "repository.*.gcs.endpoint",
@@ -130,7 +130,7 @@ public final class AzureAndGoogleSettings {
             new SettingType.Secret(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "Where Google's file in JSON is: the key of a service account, or the configuration of workload identity federation. It"
+            "Where Google's JSON credentials are: the key of a service account, or the configuration of workload identity federation. It"
                     + " is read again for each new access token.",
             "file:/etc/tidemark/gcs.json");
     public static final Setting<String> GCS_IDENTITY = new Setting<>(

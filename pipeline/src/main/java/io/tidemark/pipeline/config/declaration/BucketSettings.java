@@ -29,7 +29,7 @@ public final class BucketSettings {
             new SettingType.KeyPrefix(),
             null,
             Disclosure.OPEN,
-            "The text with which all keys in the bucket begin. The cluster's name follows as the next part of the key.",
+            "The prefix of all keys in the bucket. The cluster's name follows as the next part of the key.",
             "prod/");
 
     public static final Setting<String> REGION = new Setting<>(
@@ -155,7 +155,7 @@ public final class BucketSettings {
             new Choice<>(List.of(new Choice.Word<>("true", Payer.REQUESTER), new Choice.Word<>("false", Payer.OWNER))),
             "false",
             Disclosure.OPEN,
-            "Whether this account pays for requests and traffic. A bucket with requester pays demands it.",
+            "Whether this account pays for requests and traffic. A Requester Pays bucket requires it.",
             "false");
 
     public static final Setting<Checksum> CHECKSUM = new Setting<>(

@@ -37,8 +37,7 @@ public final class KeyServerSettings {
             null,
             Disclosure.NOT_IN_ERRORS,
             "A file whose first word is the token. It is read again for each request, so that a token that an agent renews takes"
-                    + " effect at once. The token's policy needs `read` on <mount>/data/<key>, and `create` for `init --create-keys`. Only"
-                    + " the owner may be allowed to read the file.",
+                    + " effect at once. The token's policy needs `read` on <mount>/data/<key>, and `create` for `init --create-keys`. The file must be readable only by its owner.",
             "/etc/tidemark/vault.token");
 
     public static final Setting<String> VAULT_NAMESPACE = new Setting<>(
@@ -82,8 +81,7 @@ public final class KeyServerSettings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "The private key of that certificate, if it is not in the same file: PEM (PKCS#8, PKCS#1 or SEC1). Only the owner may"
-                    + " be allowed to read the file with the private key (or, if it belongs to root, its group too).",
+            "The private key of that certificate, if it is not in the same file: PEM (PKCS#8, PKCS#1 or SEC1). The file with the private key must be readable only by its owner (and by its group, if it belongs to root).",
             "/etc/tidemark/kms-client.key");
 
     public static final Setting<SecretReference> KMIP_PASSWORD = new Setting<>(
@@ -140,7 +138,7 @@ public final class KeyServerSettings {
             new SettingType.Time("1s", "10m"),
             "30s",
             Disclosure.OPEN,
-            "The longest time for one operation, with all hosts and repetitions. Make it shorter than archive-push.deadline, so"
+            "The longest time for one operation, with all hosts and retries. Make it shorter than archive-push.deadline, so"
                     + " that archiving can report what it waited for.",
             "30s");
 

@@ -49,8 +49,7 @@ public final class LimitSettings {
             new WholeNumber(1, 19, null),
             "1",
             Disclosure.OPEN,
-            "Zstandard's level, for backups and WAL. Level 3 takes up to twice the processor time of level 1. Most tables do not"
-                    + " become smaller by it; long text and integer indexes do, by a tenth to a fifth"
+            "Zstandard's level, for backups and WAL. Level 3 takes up to twice the processor time of level 1. It does not make most tables smaller; long text and integer indexes do, by a tenth to a fifth"
                     + " ([measured](decisions/0005-compression-level.md)).",
             "1");
 

@@ -48,7 +48,7 @@ public final class ReceiveSettings {
             new SettingType.Time("1s", "1h"),
             "1s",
             Disclosure.OPEN,
-            "How often a receiver that is not synchronous stores a piece of WAL while there are writes. About so many seconds of commits can be lost.",
+            "How often a receiver that is not synchronous stores a piece of WAL while there are writes. The commits of about this interval can be lost.",
             "5s");
 
     static final List<Setting<?>> ALL = List.of(IN_DAEMON, CONNECTION, SLOT, SYNCHRONOUS, INTERVAL);

@@ -15,7 +15,7 @@ public final class RehearsalSettings {
             null,
             Disclosure.OPEN,
             "When the service rehearses a restore to the end of the archived WAL, written as in a crontab, in cluster.<name>.time-zone."
-                    + " Without a schedule it rehearses none.",
+                    + " Without a schedule it runs no rehearsals.",
             "0 5 * * sun");
 
     public static final Setting<Path> DIRECTORY = new Setting<>(
@@ -49,7 +49,7 @@ public final class RehearsalSettings {
             new Words("NAME=VALUE", "[A-Za-z_][A-Za-z0-9_.]*=.*"),
             null,
             Disclosure.OPEN,
-            "Settings of the scratch server, which win over the cluster's own. It has 256 MB of shared_buffers unless they say otherwise.",
+            "Settings of the scratch server, which override the cluster's own. It has 256 MB of shared_buffers unless they say otherwise.",
             "shared_buffers=4GB");
 
     public static final Setting<Depth> AMCHECK = new Setting<>(

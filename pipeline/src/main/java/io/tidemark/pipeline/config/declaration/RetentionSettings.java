@@ -37,7 +37,7 @@ public final class RetentionSettings {
             new SettingType.Time("1h", "36500d"),
             null,
             Disclosure.OPEN,
-            "Keeps all backups that are older than the newest one by no more than this time.",
+            "Keeps all backups that were taken within this time before the newest one.",
             "14d");
 
     public static final Setting<Duration> WINDOW = new Setting<>(

@@ -64,7 +64,7 @@ public final class ScheduleSettings {
             new CronText(),
             null,
             Disclosure.OPEN,
-            "When the service runs `tidemark verify`, which reads back all that the kept backups and their WAL need, in every repository. An interrupted run goes on where it ended.",
+            "When the service runs `tidemark verify`, which reads back all that the kept backups and their WAL need, in every repository. An interrupted run resumes where it stopped.",
             "0 4 * * 0");
 
     /** The schedules of other jobs than backups. Each is named {@code cluster.*.<command>.schedule}. */

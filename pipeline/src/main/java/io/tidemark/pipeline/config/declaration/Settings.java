@@ -51,7 +51,7 @@ public final class Settings {
             Disclosure.NOT_IN_ERRORS,
             "How to reach the server: libpq's keywords or a URI. For everything that is left out, libpq's PG* variables and defaults apply,"
                     + " except that over TCP the default of sslmode is verify-full. Do not write a password here: put it into a password file"
-                    + " (~/.pgpass, passfile=) or into the variable PGPASSWORD. The password of an encrypted sslkey belongs into a service file, as"
+                    + " (~/.pgpass, passfile=) or into the variable PGPASSWORD. The password of an encrypted sslkey belongs in a service file, as"
                     + " sslpassword.",
             "host=/var/run/postgresql");
 
@@ -122,8 +122,7 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.NOT_IN_ERRORS,
-            "A file with a key: 32 bytes, raw or as hex digits or in base64. Or a key ring of pg_tde, which may have many keys. Only the"
-                    + " owner may be allowed to read the file (or, if it belongs to root, its group too).",
+            "A file with a key: 32 bytes, raw or as hex digits or in base64. Or a key ring of pg_tde, which may have many keys. The file must be readable only by its owner (and by its group, if it belongs to root).",
             "/etc/tidemark/box.key");
 
     public static final Setting<String> RECIPIENT_PROVIDER = new Setting<>(
@@ -260,7 +259,7 @@ public final class Settings {
             new SettingType.Time("1s", "7d"),
             "5m",
             Disclosure.OPEN,
-            "A backup is complete only when its WAL is in the repositories. If none of this WAL arrives for so long, the backup fails and"
+            "A backup is complete only when its WAL is in the repositories. If none of this WAL arrives for this long, the backup fails and"
                     + " says why.",
             "5m");
 

@@ -85,7 +85,7 @@ enum Figure {
             "command"),
     JOB_EXPECTED(
             "tidemark_job_expected_since_timestamp_seconds",
-            "a job's scheduled time before the last one: a run should have ended since then",
+            "the job's second to last scheduled time: a run should have ended since then",
             "cluster",
             "command"),
     JOB_RUNNING("tidemark_job_running", "1 while the job runs, else 0", "cluster", "command"),

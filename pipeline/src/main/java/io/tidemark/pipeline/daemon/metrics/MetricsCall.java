@@ -46,7 +46,7 @@ final class MetricsCall extends SimpleChannelInboundHandler<HttpObject> {
         }
         String path = new QueryStringDecoder(request.uri()).rawPath();
         if (!path.equals("/") && !path.equals("/metrics") && !path.equals("/health")) {
-            answer(context, HttpResponseStatus.NOT_FOUND, PLAIN, "here are /, /metrics and /health\n");
+            answer(context, HttpResponseStatus.NOT_FOUND, PLAIN, "this server has only /, /metrics and /health\n");
         } else if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, PLAIN, "only GET and HEAD\n");
         } else if (path.equals("/health")) {

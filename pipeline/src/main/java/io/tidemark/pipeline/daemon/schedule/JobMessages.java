@@ -64,7 +64,7 @@ final class JobMessages {
         JsonObject json = object(line == null ? "" : line)
                 .filter(found -> String.valueOf(found.get("version")).equals(Integer.toString(VERSION)))
                 .orElseThrow(() -> new UsageError(
-                        "this command takes its orders from a service of the same version",
+                        "this command must be started by a service of the same version",
                         "`tidemark backup` takes a backup by hand"));
         List<Slot> due = new ArrayList<>();
         for (JsonElement slot : json.getAsJsonArray("due")) {

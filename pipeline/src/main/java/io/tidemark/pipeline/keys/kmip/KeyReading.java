@@ -162,7 +162,7 @@ final class KeyReading {
                     Reason.WRONG,
                     which.described() + " was found by that name, but is called "
                             + KmipException.quoted(String.join("\", \"", found)),
-                    "the server's search for names does not work: is there a newer release of the server?",
+                    "the server's search by name does not work: is there a newer release of the server?",
                     null);
         }
     }

@@ -101,7 +101,7 @@ final class KeySearch {
                                 Reason.AMBIGUOUS,
                                 "there are " + ids.size() + " keys of the name \"" + reference.key()
                                         + "\", and perhaps more",
-                                "a server returns no more at once: name another key, or rename those that nobody needs",
+                                "a server returns no more than that in one answer: name another key, or rename those that nobody needs",
                                 null);
                     }
                 });
@@ -226,7 +226,7 @@ final class KeySearch {
                         Reason.AMBIGUOUS, there + ", and it is not known which one is meant", NAMESAKES_HINT, null)
                 : new KeysFailed(
                         Reason.WRONG,
-                        there + "; " + tried + " were tried, and none has signed what it should have",
+                        there + "; " + tried + " were tried, and none matches the signature",
                         NAMESAKES_HINT,
                         null);
     }

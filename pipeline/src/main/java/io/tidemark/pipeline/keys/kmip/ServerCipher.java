@@ -119,7 +119,7 @@ final class ServerCipher {
             throw new KeysFailed(
                     Reason.DENIED,
                     which.described() + " may be used for " + usage + " only, not to encrypt and to decrypt",
-                    "its Cryptographic Usage Mask has to have Encrypt and Decrypt",
+                    "its Cryptographic Usage Mask must include Encrypt and Decrypt",
                     null);
         }
     }

@@ -203,7 +203,7 @@ final class ConnectionText {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(out.flip()).toString();
         } catch (CharacterCodingException e) {
-            throw new UsageError(WHERE + ": percent signs hide bytes that are not UTF-8", e);
+            throw new UsageError(WHERE + ": the percent-encoded bytes are not UTF-8", e);
         }
     }
 }

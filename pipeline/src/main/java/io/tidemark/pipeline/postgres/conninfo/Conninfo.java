@@ -212,7 +212,7 @@ public final class Conninfo {
         if (system && mode != SslMode.VERIFY_FULL) {
             throw new UsageError(
                     "sslrootcert=system proves nothing with sslmode=" + mode
-                            + ": anybody gets a certificate for some name",
+                            + ": anybody can get a certificate for some name",
                     "write sslmode=verify-full");
         }
         // If a file with root certificates is given, libpq checks the certificate even for "require".

@@ -56,7 +56,7 @@ enum Keyword {
     SSLCRL("PGSSLCRL", "revocation lists are not read"),
     SSLCRLDIR("PGSSLCRLDIR", "revocation lists are not read"),
     SSLKEY("PGSSLKEY"),
-    SSLKEYLOGFILE(null, "keys of a session are never written down"),
+    SSLKEYLOGFILE(null, "session keys are never logged"),
     SSLMODE("PGSSLMODE"),
     SSLNEGOTIATION("PGSSLNEGOTIATION"),
     SSLPASSWORD(null),

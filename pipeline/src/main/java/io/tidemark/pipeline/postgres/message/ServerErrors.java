@@ -38,7 +38,7 @@ public final class ServerErrors {
                 "raise max_connections, max_wal_senders or the role's connection limit, or end idle sessions";
             case "57P03" -> "the server is starting, stopping or recovering: try again";
             case "57P01", "57P02" -> "the server was stopped: try again when it runs";
-            case "55006" -> "somebody else uses it: see pg_stat_activity and pg_replication_slots";
+            case "55006" -> "somebody else is using it: see pg_stat_activity and pg_replication_slots";
             case "55000" -> "the server is in the wrong state for it: see its log";
             case "58P01" -> "a file that the server needs is gone: see its log";
             case "57014" -> "the command was cancelled by somebody, or by statement_timeout";

@@ -82,7 +82,7 @@ final class Authentication {
         }
         if (state == State.SCRAM_BEGUN || state == State.SCRAM_ANSWERED || state == State.DONE) {
             throw new PostgresFailed(
-                    where + " lets us in without having proved that it knows the password",
+                    where + " accepted the login without proving that it knows the password",
                     "the other end may not be the real server");
         }
         state = State.DONE;

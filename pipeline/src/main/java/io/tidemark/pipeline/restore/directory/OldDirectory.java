@@ -314,7 +314,7 @@ public final class OldDirectory {
             throw new RefusedForSafety(
                     "'" + entry + "' belongs to " + Files.getOwner(entry).getName()
                             + ", so the restore could not change it",
-                    "give it to the owner of the data directory, or move it away");
+                    "change its owner to that of the data directory, or move it away");
         }
         if (Files.isDirectory(entry) && !Files.isWritable(entry)) {
             throw new RefusedForSafety(

@@ -76,8 +76,8 @@ public final class TargetDirectory {
         }
         if (marker.get().onto() != ours.onto()) {
             throw new RefusedForSafety(
-                    "'" + directory + "' holds an unfinished restore that was begun with other options",
-                    "run it again as it was begun, " + begun(marker.get().onto()));
+                    "'" + directory + "' holds an unfinished restore that was started with other options",
+                    "run it again with the same options, " + begun(marker.get().onto()));
         }
         return marker.get().isOf(ours) ? DirectoryState.INTERRUPTED : DirectoryState.OTHER_BACKUP;
     }

@@ -120,7 +120,7 @@ public final class Amcheck {
                 .isEmpty()) {
             throw new PostgresFailed(
                     "the copy has recovered, but this installation of PostgreSQL has no extension amcheck",
-                    "install PostgreSQL's contrib package, or do without: --amcheck off");
+                    "install PostgreSQL's contrib package, or skip the check: --amcheck off");
         }
         Optional<String> schema =
                 await(session.query(INSTALLED)).rows().stream().findFirst().map(row -> value(row, 0));

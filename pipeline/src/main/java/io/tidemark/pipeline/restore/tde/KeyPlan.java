@@ -165,7 +165,7 @@ public record KeyPlan(
         if (internalKeys != null) {
             InternalKey.Cipher cipher = internalKeys.cipher();
             lines.add("each relation gets a new internal key"
-                    + (cipher == null ? ", for the cipher that it has" : " for " + cipher));
+                    + (cipher == null ? ", for its current cipher" : " for " + cipher));
         }
         needed.forEach(key -> lines.add("principal key " + key.line()));
         return lines;

@@ -65,7 +65,7 @@ final class ProviderForServer {
             throw refused(
                     kmip,
                     "it has " + kmip.hosts().size() + " hosts",
-                    "pg_tde asks one host: name a provider in keys.provider that has one");
+                    "pg_tde supports only one host: name a provider in keys.provider that has one");
         }
         if (kmip.password() != null) {
             throw refused(kmip, "its private key is encrypted", "pg_tde reads private keys without a password");
@@ -74,7 +74,7 @@ final class ProviderForServer {
             throw refused(
                     kmip,
                     "the key's name is longer than " + KMIP_NAME_BYTES + " bytes",
-                    "pg_tde cuts it there and finds none");
+                    "pg_tde truncates the name there, and then finds no key");
         }
         Path privateKey = kmip.key();
         return new KmipOptions(
