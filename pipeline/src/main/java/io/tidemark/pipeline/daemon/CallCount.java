@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.daemon;
 
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
-import io.tidemark.pipeline.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,9 +44,11 @@ final class CallCount implements StatusReport.Status {
     }
 
     @Override
-    public synchronized JsonObject json() {
-        return Json.fields(Map.of("calls", new Shown(answered, failed, declined, reasons)));
+    public synchronized Record json() {
+        return new Shown(new Calls(answered, failed, declined, new LinkedHashMap<>(reasons)));
     }
 
-    private record Shown(long done, long failed, long declined, Map<String, ? extends Number> declinedBecause) {}
+    private record Shown(Calls calls) {}
+
+    private record Calls(long done, long failed, long declined, Map<String, ? extends Number> declinedBecause) {}
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.daemon;
 
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
@@ -37,7 +36,7 @@ final class ConfigurationWatch implements StatusReport {
     private Map<Path, String> known = Map.of();
     private Map<Path, String> lastSeen = Map.of();
 
-    private record Refused(Instant when, String why) {}
+    private record Refused(Instant time, String error) {}
 
     ConfigurationWatch(DaemonSetup setup, DaemonWork work, EventLog events, Clock clock) {
         this.setup = setup;
@@ -154,7 +153,7 @@ final class ConfigurationWatch implements StatusReport {
             List<String> lines = new ArrayList<>();
             lines.add("configuration    " + file + (read == null ? "" : ", read " + UtcTime.format(read)));
             if (refused != null) {
-                lines.add("  a newer one was refused at " + UtcTime.format(refused.when()) + ": " + refused.why());
+                lines.add("  a newer one was refused at " + UtcTime.format(refused.time()) + ": " + refused.error());
             }
             if (metrics != null) {
                 lines.add("metrics          " + url(metrics));
@@ -163,10 +162,9 @@ final class ConfigurationWatch implements StatusReport {
         }
 
         @Override
-        public JsonObject json() {
-            Refusal newer = refused == null ? null : new Refusal(refused.when(), refused.why());
-            return Json.fields(
-                    new Fields(new InFile(file.toString(), read, newer), metrics == null ? null : url(metrics)));
+        public Record json() {
+
+            return new Fields(new InFile(file.toString(), read, refused), metrics == null ? null : url(metrics));
         }
 
         private record Fields(
@@ -176,8 +174,6 @@ final class ConfigurationWatch implements StatusReport {
         private record InFile(
                 String file,
                 @Nullable Instant read,
-                @Json.IfPresent @Nullable Refusal refused) {}
-
-        private record Refusal(Instant time, String error) {}
+                @Json.IfPresent @Nullable Refused refused) {}
     }
 }

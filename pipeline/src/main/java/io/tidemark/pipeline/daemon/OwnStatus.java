@@ -1,10 +1,8 @@
 package io.tidemark.pipeline.daemon;
 
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
-import io.tidemark.pipeline.json.Json;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -27,8 +25,8 @@ record OwnStatus(Kind kind, long pid, Instant since, Path socket) implements Sta
     }
 
     @Override
-    public JsonObject json() {
-        return Json.fields(new Shown(/* running= */ true, ProductVersion.text(), pid, since, kind.word(), socket));
+    public Record json() {
+        return new Shown(/* running= */ true, ProductVersion.text(), pid, since, kind.word(), socket);
     }
 
     private record Shown(boolean running, String version, long pid, Instant since, String started, Path socket) {}

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.daemon;
 
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,10 +127,8 @@ final class Reception implements CallHandler {
                     List<StatusReport.Status> all =
                             reports.stream().map(StatusReport::now).toList();
                     if (more) {
-                        JsonObject json = new JsonObject();
-                        all.forEach(one ->
-                                one.json().entrySet().forEach(member -> json.add(member.getKey(), member.getValue())));
-                        told.print(json.toString());
+                        told.print(Json.joined(
+                                all.stream().map(StatusReport.Status::json).toList()));
                     } else {
                         all.forEach(one -> one.text().forEach(told::print));
                     }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.daemon;
 
-import com.google.gson.JsonObject;
 import java.util.List;
 
 /** One part of {@code tidemark daemon status}. The daemon adds a part about itself: version, process, configuration, calls. */
@@ -17,10 +16,10 @@ public interface StatusReport {
         List<String> text();
 
         /**
-         * Returns the same for programs. The members of all parts are put into one JSON object, so their names must not clash:
+         * Returns the same for programs, as a record that {@code json.Json} writes. The members of all parts are put into one JSON object, so their names must not clash:
          * {@code clusters}, {@code repositories}. Names follow {@code info --json}, with the unit at the end ({@code
          * oldestWaitingSeconds}), and never change their meaning.
          */
-        JsonObject json();
+        Record json();
     }
 }

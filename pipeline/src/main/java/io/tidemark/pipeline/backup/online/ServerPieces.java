@@ -4,7 +4,7 @@ import io.tidemark.pipeline.backup.source.Piece;
 import reactor.core.publisher.Flux;
 
 /** Gives the data of a running server in pieces. Meanwhile {@link OnlineReading} learns what the manifest's header needs. */
-public sealed interface ServerPieces permits StreamedPieces, FilePieces {
+public interface ServerPieces {
     /** Returns all pieces, each file's chunks in a row and {@code pg_control} after the relations. For one subscriber. */
     public Flux<Piece> pieces();
 

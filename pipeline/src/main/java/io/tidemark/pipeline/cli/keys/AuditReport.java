@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.keys;
 
-import com.google.gson.JsonObject;
+import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -65,17 +65,30 @@ public record AuditReport(
         }
     }
 
+    /** A principal key of pg_tde. */
+    public record OfKey(
+            String provider,
+            String type,
+            String key,
+            @Json.IfPresent @Nullable String id,
+            @Json.IfPresent @Nullable String check) {
+        static OfKey of(PrincipalKeyUse one) {
+            CheckValue check = one.check();
+            return new OfKey(one.provider(), one.type(), one.key(), one.id(), check == null ? null : check.hex());
+        }
+    }
+
     record OfCapture(
             String node,
             String capture,
             Instant written,
             boolean opens,
             boolean internalKeysKept,
-            Map<String, JsonObject> principal,
+            Map<String, OfKey> principal,
             @Json.IfPresent @Nullable String problem) {
         static OfCapture of(AuditedSystem.Capture one) {
-            Map<String, JsonObject> principal = new TreeMap<>();
-            one.principals().forEach((file, key) -> principal.put(file, key.json()));
+            Map<String, OfKey> principal = new TreeMap<>();
+            one.principals().forEach((file, key) -> principal.put(file, OfKey.of(key)));
             return new OfCapture(
                     one.node().name(),
                     one.name().value(),
@@ -91,14 +104,14 @@ public record AuditReport(
 
     /** @param files null if the files of the backup were not read */
     public record OfBackup(
-            List<JsonObject> needs,
-            List<JsonObject> principalKeys,
+            List<OfKey> needs,
+            List<OfKey> principalKeys,
             List<String> captures,
             @Json.Inline @Nullable OfFiles files) {
         public static OfBackup of(AuditedSystem system, AuditedSystem.Backup backup) {
             return new OfBackup(
-                    all(system.needed(backup), PrincipalKeyUse::json),
-                    all(backup.principals(), PrincipalKeyUse::json),
+                    all(system.needed(backup), OfKey::of),
+                    all(backup.principals(), OfKey::of),
                     all(backup.captures(), CaptureName::value),
                     backup.opened() < 0
                             ? null
@@ -118,7 +131,7 @@ public record AuditReport(
             Instant to,
             boolean asFound,
             AuditedSystem.Reading opensBy,
-            List<JsonObject> needsOneOf) {
+            List<OfKey> needsOneOf) {
         public static OfWal of(AuditedSystem.Stretch one) {
             return new OfWal(
                     one.first().timeline(),
@@ -129,7 +142,7 @@ public record AuditReport(
                     one.to(),
                     one.isAsFound(),
                     one.reading(),
-                    all(one.keys(), PrincipalKeyUse::json));
+                    all(one.keys(), OfKey::of));
         }
     }
 
@@ -138,7 +151,7 @@ public record AuditReport(
             Lsn lsn,
             String what,
             long database,
-            @Json.IfPresent @Nullable JsonObject principalKey,
+            @Json.IfPresent @Nullable OfKey principalKey,
             Instant archived) {
         static OfChange of(LoggedChange one) {
             return new OfChange(
@@ -146,7 +159,7 @@ public record AuditReport(
                     one.lsn(),
                     one.change().what().toString(),
                     one.change().database(),
-                    one.named().map(PrincipalKeyUse::json).orElse(null),
+                    one.named().map(OfKey::of).orElse(null),
                     one.archived());
         }
 
@@ -159,7 +172,7 @@ public record AuditReport(
             String key,
             boolean known,
             boolean safe,
-            List<JsonObject> principalKeys,
+            List<OfKey> principalKeys,
             List<BackupLabel> backups,
             List<BackupLabel> unreadableBackups,
             List<OfWal> wal,
@@ -171,7 +184,7 @@ public record AuditReport(
                     name.text(),
                     one.isKnown(),
                     one.isSafe(),
-                    all(one.keys(), PrincipalKeyUse::json),
+                    all(one.keys(), OfKey::of),
                     all(one.backups(), AuditedSystem.Backup::label),
                     one.backups().stream()
                             .filter(one::loses)

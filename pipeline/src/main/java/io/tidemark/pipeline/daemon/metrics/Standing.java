@@ -1,11 +1,9 @@
 package io.tidemark.pipeline.daemon.metrics;
 
-import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
@@ -185,7 +183,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
     }
 
     @Override
-    public JsonObject json() {
-        return Json.fields(StandingReport.of(this));
+    public Record json() {
+        return StandingReport.of(this);
     }
 }

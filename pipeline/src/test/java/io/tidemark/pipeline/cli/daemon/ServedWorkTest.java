@@ -14,6 +14,7 @@ import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.engine.Engine;
+import io.tidemark.pipeline.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -130,7 +131,8 @@ final class ServedWorkTest {
     private static JsonObject cluster(ServedWork work, Predicate<JsonObject> known) throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
         while (true) {
-            JsonElement clusters = work.reports().get(0).now().json().get("clusters");
+            JsonElement clusters =
+                    Json.fields(work.reports().get(0).now().json()).get("clusters");
             JsonObject cluster = clusters.getAsJsonArray().get(0).getAsJsonObject();
             if (known.test(cluster)) {
                 return cluster;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.json.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -40,8 +41,10 @@ final class StandingTest {
 
     @Test
     void json_hasTheSameFigures() {
-        JsonObject cluster =
-                Standings.whole().json().getAsJsonArray("clusters").get(0).getAsJsonObject();
+        JsonObject cluster = Json.fields(Standings.whole().json())
+                .getAsJsonArray("clusters")
+                .get(0)
+                .getAsJsonObject();
 
         JsonObject wal = cluster.getAsJsonObject("wal");
         assertThat(wal.get("oldestWaitingSeconds").getAsLong()).isEqualTo(42);
@@ -57,7 +60,7 @@ final class StandingTest {
 
     @Test
     void json_showsForWhichClustersTheProcessTakesBackups() {
-        String service = Standings.whole().json().toString();
+        String service = Json.of(Standings.whole().json());
 
         assertThat(HostMetrics.takesBackups(service, "main")).isTrue();
         assertThat(HostMetrics.takesBackups(service, "other")).isFalse();
