@@ -39,6 +39,11 @@ public sealed interface CatalogName {
         return file instanceof BackupHistory history ? history.segment() : null;
     }
 
+    /** Returns whether the object counts as its segment, so that the archive has no gap there. */
+    default boolean isArchivedSegment() {
+        return original() instanceof Segment || original() instanceof AsFound;
+    }
+
     /** One constant for each row of the table of names in docs/FORMAT.md. */
     enum Kind {
         MARKER,

@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.sinks.ObjectName;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes and parses the names of all objects in a repository, relative to the cluster's root. docs/FORMAT.md lists them. {@link
@@ -21,6 +22,22 @@ public final class ObjectNames {
     /** Parses a name. Returns empty for a name that Tidemark never writes. */
     public static Optional<CatalogName> parse(ObjectName name) {
         return NameParser.parse(name.value());
+    }
+
+    /** Returns the WAL segment that an object belongs to, as {@link CatalogName#walSegment} says; null for other objects. */
+    public static @Nullable WalSegmentName walSegment(ObjectName name) {
+        return parse(name).map(CatalogName::walSegment).orElse(null);
+    }
+
+    /**
+     * Returns the segment that an object stands for in an archive: decrypted or still encrypted by pg_tde, also as a second object.
+     * Returns null for all other objects, {@code .partial} and backup history files among them.
+     */
+    public static @Nullable WalSegmentName archivedSegment(ObjectName name) {
+        return parse(name)
+                .filter(CatalogName::isArchivedSegment)
+                .map(CatalogName::walSegment)
+                .orElse(null);
     }
 
     public static ObjectName generation(int number) {

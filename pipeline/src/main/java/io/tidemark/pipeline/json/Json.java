@@ -80,13 +80,9 @@ public final class Json {
     /** Returns one object with the fields of all these records, in their order, on one line. */
     public static String joined(List<? extends Record> parts) {
         JsonObject all = new JsonObject();
-        parts.forEach(part -> all.asMap().putAll(fields(part).asMap()));
+        parts.forEach(part ->
+                all.asMap().putAll(GSON.toJsonTree(part).getAsJsonObject().asMap()));
         return all.toString();
-    }
-
-    /** Returns the fields of a record or a map, for a caller that joins them with others. */
-    public static JsonObject fields(Object value) {
-        return GSON.toJsonTree(value).getAsJsonObject();
     }
 
     private static final class Adapters implements TypeAdapterFactory {

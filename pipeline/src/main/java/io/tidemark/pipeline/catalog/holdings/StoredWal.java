@@ -14,6 +14,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.StreamedWal;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -119,7 +120,8 @@ final class StoredWal {
             List<Gap> gaps = size == null
                     ? List.of()
                     : all.gaps(timeline, size).stream()
-                            .flatMap(gap -> lost(gap, removed, size).stream())
+                            .flatMap(gap -> WalReach.lost(gap, expired, size).stream())
+                            .map(span -> new Gap(span.first(), span.last(), span.count(size)))
                             .toList();
             Optional<LogSpan> extent = all.extent(timeline);
             timelines.add(new Timeline(
@@ -142,25 +144,5 @@ final class StoredWal {
                     count.again));
         });
         return timelines;
-    }
-
-    /** Returns the parts of a gap that were not removed on purpose. */
-    private static List<Gap> lost(LogSpan gap, List<LogSpan> removed, WalSegmentSize size) {
-        List<LogSpan> lost = new ArrayList<>();
-        WalSegmentName from = gap.first();
-        for (LogSpan span : removed) {
-            if (span.last().compareTo(from) >= 0 && span.first().compareTo(gap.last()) <= 0) {
-                if (from.compareTo(span.first()) < 0) {
-                    lost.add(new LogSpan(from, span.first().previous(size)));
-                }
-                from = span.last().next(size);
-            }
-        }
-        if (from.compareTo(gap.last()) <= 0) {
-            lost.add(new LogSpan(from, gap.last()));
-        }
-        return lost.stream()
-                .map(span -> new Gap(span.first(), span.last(), span.count(size)))
-                .toList();
     }
 }

@@ -5,7 +5,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
@@ -18,6 +17,7 @@ import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -100,12 +100,8 @@ final class TimelineSpans {
         return Mono.zip(objects.names(prefix).mapNotNull(this::segment).next(), last, LogSpan::new);
     }
 
-    private @org.jspecify.annotations.Nullable WalSegmentName segment(ObjectName name) {
-        return ObjectNames.parse(name)
-                .filter(parsed -> parsed.original().kind() == CatalogName.Kind.SEGMENT
-                        || parsed.original().kind() == CatalogName.Kind.AS_FOUND)
-                .map(CatalogName::walSegment)
-                .filter(segment -> segment.fits(size))
-                .orElse(null);
+    private @Nullable WalSegmentName segment(ObjectName name) {
+        WalSegmentName segment = ObjectNames.archivedSegment(name);
+        return segment != null && segment.fits(size) ? segment : null;
     }
 }

@@ -5,10 +5,13 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +106,36 @@ public record TimelinePath(List<Leg> legs) {
      */
     public WalSegmentName segmentAt(Lsn lsn, WalSegmentSize size) {
         return WalSegmentName.of(timelineAt(lsn.alignedDown(size.bytes()).plus(size.bytes() - 1L)), lsn, size);
+    }
+
+    /**
+     * Returns the stored WAL on this path, with one span for each timeline, oldest first. The first segment of a timeline repeats what
+     * its parent wrote into the same segment, so the parent's copy is included only if that segment is not stored.
+     *
+     * @param archived the first and the last stored segment of each timeline
+     */
+    public List<LogSpan> stored(Map<TimelineId, LogSpan> archived, WalSegmentSize size) {
+        List<LogSpan> path = new ArrayList<>();
+        Lsn begun = LogSpan.END;
+        for (int i = legs.size() - 1; i >= 0; i--) {
+            LogSpan span = archived.get(legs.get(i).timeline());
+            Lsn left = legs.get(i).end();
+            if (span == null) {
+                continue;
+            }
+            if (left != null) {
+                Lsn end = begun.isBefore(left) ? begun : left;
+                if (!span.first().start(size).isBefore(end)) {
+                    continue;
+                }
+                WalSegmentName last = WalSegmentName.of(span.timeline(), end.plus(-1), size);
+                span = span.last().compareTo(last) <= 0 ? span : new LogSpan(span.first(), last);
+            }
+            path.add(span);
+            begun = span.first().start(size);
+        }
+        Collections.reverse(path);
+        return path;
     }
 
     /** Returns a text such as {@code 1 to 0/3000148, then 2}. */

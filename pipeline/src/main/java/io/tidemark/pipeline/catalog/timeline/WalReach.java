@@ -147,6 +147,26 @@ public record WalReach(
         return gaps;
     }
 
+    /** Returns the parts of a gap within one timeline that no expiry has removed on purpose, ascending. */
+    public static List<LogSpan> lost(LogSpan gap, ExpiredWal expired, WalSegmentSize size) {
+        List<LogSpan> lost = new ArrayList<>();
+        WalSegmentName from = gap.first();
+        for (ExpiredWal.Range range : expired.ranges()) {
+            if (range.isRemoved()
+                    && range.last().compareTo(from) >= 0
+                    && range.first().compareTo(gap.last()) <= 0) {
+                if (from.compareTo(range.first()) < 0) {
+                    lost.add(new LogSpan(from, range.first().previous(size)));
+                }
+                from = range.last().next(size);
+            }
+        }
+        if (from.compareTo(gap.last()) <= 0) {
+            lost.add(new LogSpan(from, gap.last()));
+        }
+        return lost;
+    }
+
     /** Returns the segments that recovery needs between two stored ones on a path, with one span for each timeline. */
     private static List<LogSpan> between(
             TimelinePath path, WalSegmentName before, WalSegmentName after, WalSegmentSize size) {

@@ -46,7 +46,8 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
     /** Checks whether the repository has the file and can open it. */
     void lookUp(ProbeReport report, CheckedRepository repository) {
         repository.examine(report, (weighing, opened) -> {
-            if (awaitOptional(StoredFile.find(opened.store(), system, file).flatMap(opened.objects()::facts))
+            if (StoredFile.find(opened.store(), system, file)
+                    .flatMap(name -> awaitOptional(opened.objects().facts(name)))
                     .isPresent()) {
                 weighing.ok(file + ", archived " + WaitingWal.time(age) + " ago, is in " + repository
                         + " and can be decrypted, so no segment was switched");

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.server;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.within;
 import static java.util.Objects.requireNonNullElse;
 
@@ -202,9 +201,7 @@ public record RoundTripProbe(
     private List<CheckedRepository> missing(SystemIdentifier system, RestorePoint point) {
         WalFileName file = new WalFileName.Segment(point.segment());
         return repositories.stream()
-                .filter(repository -> Probe.known(
-                                StoredFile.find(repository.root().store(), system, file))
-                        .isEmpty())
+                .filter(repository -> !StoredFile.isIn(repository.root().store(), system, file))
                 .toList();
     }
 
@@ -221,8 +218,7 @@ public record RoundTripProbe(
 
     /** @param point the restore point that the segment must contain */
     static void readBack(ProbeReport report, Repository repository, SystemIdentifier system, RestorePoint point) {
-        ObjectName name = awaitOptional(
-                        StoredFile.find(repository.store(), system, new WalFileName.Segment(point.segment())))
+        ObjectName name = StoredFile.find(repository.store(), system, new WalFileName.Segment(point.segment()))
                 .orElse(null);
         if (name == null) {
             return;

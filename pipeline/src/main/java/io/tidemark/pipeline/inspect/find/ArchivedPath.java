@@ -12,11 +12,11 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
                     .onErrorReturn(
                             why -> why instanceof TidemarkException ours && ours.kind() == FailureKind.INTEGRITY,
                             TimelineHistory.none(timeline)));
-            List<LogSpan> path = along(history, archived, size);
+            List<LogSpan> path = TimelinePath.of(history).stored(archived, size);
             List<LogSpan> own = path.stream()
                     .flatMap(span -> behind(taken.get(span.timeline()), span, size))
                     .toList();
@@ -83,34 +83,6 @@ public record ArchivedPath(TimelineHistory history, List<LogSpan> spans, List<Lo
                 inventory.timelines().stream()
                         .flatMap(timeline -> inventory.segments().extent(timeline.timeline()).stream())
                         .toList());
-    }
-
-    /**
-     * Returns the spans on one path. The first segment of a timeline repeats what its parent wrote into the same segment, so
-     * the parent's copy is not needed.
-     */
-    private static List<LogSpan> along(
-            TimelineHistory history, Map<TimelineId, LogSpan> archived, WalSegmentSize size) {
-        List<LogSpan> path = new ArrayList<>();
-        LogSpan last = archived.get(history.timeline());
-        Lsn begun = LogSpan.END;
-        if (last != null) {
-            path.add(last);
-            begun = last.first().start(size);
-        }
-        for (int i = history.ancestors().size() - 1; i >= 0; i--) {
-            TimelineHistory.Ancestor ancestor = history.ancestors().get(i);
-            LogSpan span = archived.get(ancestor.timeline());
-            Lsn end = begun.isBefore(ancestor.end()) ? begun : ancestor.end();
-            if (span == null || !span.first().start(size).isBefore(end)) {
-                continue;
-            }
-            WalSegmentName left = WalSegmentName.of(ancestor.timeline(), end.plus(-1), size);
-            path.add(new LogSpan(span.first(), span.last().compareTo(left) <= 0 ? span.last() : left));
-            begun = span.first().start(size);
-        }
-        Collections.reverse(path);
-        return path;
     }
 
     private static Stream<LogSpan> behind(@Nullable WalSegmentName taken, LogSpan span, WalSegmentSize size) {

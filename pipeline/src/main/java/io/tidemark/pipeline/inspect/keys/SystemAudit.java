@@ -20,6 +20,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -142,20 +143,17 @@ final class SystemAudit {
         if (first == null || last == null) {
             return Flux.empty();
         }
-        String prefix = ObjectNames.walPrefix(system, backup.timeline());
+        // Names have the same order as their segments.
         return repository
                 .store()
-                .list(prefix)
-                // Names begin with the directory of 256 segments. They have the same order as the segments.
-                .skipUntil(object -> segment(prefix, object).compareTo(first.toString()) >= 0)
-                .takeWhile(object -> segment(prefix, object).compareTo(last.toString()) <= 0);
+                .list(ObjectNames.walPrefix(system, backup.timeline()))
+                .filter(object -> ObjectNames.walSegment(object.name()) != null)
+                .skipUntil(object -> segment(object).compareTo(first) >= 0)
+                .takeWhile(object -> segment(object).compareTo(last) <= 0);
     }
 
-    /** Returns the segment's name: the first 24 characters after the directory. */
-    private static String segment(String prefix, StoredObject object) {
-        String file = object.name().value().substring(prefix.length());
-        int at = file.indexOf('/') + 1;
-        return file.substring(at, Math.min(file.length(), at + 24));
+    private static WalSegmentName segment(StoredObject object) {
+        return Objects.requireNonNull(ObjectNames.walSegment(object.name()));
     }
 
     /**

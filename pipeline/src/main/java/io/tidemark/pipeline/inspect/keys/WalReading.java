@@ -59,8 +59,8 @@ final class WalReading {
     }
 
     private Mono<WalFinding> finding(StoredObject object) {
-        CatalogName name = ObjectNames.parse(object.name()).orElse(null);
-        CatalogName original = name instanceof CatalogName.Again again ? again.original() : name;
+        CatalogName original =
+                ObjectNames.parse(object.name()).map(CatalogName::original).orElse(null);
         if (original instanceof CatalogName.AsFound found) {
             return factsOf(object, found.segment(), Reading.UNKNOWN, facts -> Mono.just(asFound(object, found, facts)));
         }

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -282,11 +283,13 @@ final class SystemReader {
     private List<RecoveryMap.Gap> gaps(List<LogSpan> runs) {
         List<RecoveryMap.Gap> gaps = new ArrayList<>();
         for (int i = 1; i < runs.size(); i++) {
-            WalSegmentName first = kept(runs.get(i - 1).last().next(size));
-            WalSegmentName last = runs.get(i).first().previous(size);
+            LogSpan between = new LogSpan(
+                    runs.get(i - 1).last().next(size), runs.get(i).first().previous(size));
+            List<LogSpan> lost = WalReach.lost(between, system.expiredWal(), size);
             Instant from = time(runs.get(i - 1)).until();
             Instant until = time(runs.get(i)).from();
-            if (first.compareTo(last) <= 0 && from != null && until != null) {
+            if (!lost.isEmpty() && from != null && until != null) {
+                WalSegmentName first = lost.get(0).first();
                 boolean damaged =
                         system.segments().contains(first) && system.damage().blocks(first)
                                 || found.stream().anyMatch(one -> one.segment().equals(first) && isDamaged(one));
@@ -294,20 +297,11 @@ final class SystemReader {
                         from,
                         until.isBefore(from) ? from : until,
                         first,
-                        last,
-                        new LogSpan(first, last).count(size),
+                        lost.get(lost.size() - 1).last(),
+                        lost.stream().mapToLong(span -> span.count(size)).sum(),
                         damaged ? RecoveryMap.Cause.DAMAGED : RecoveryMap.Cause.MISSING));
             }
         }
         return gaps;
-    }
-
-    /** Returns the first segment from this one on that was not deleted on purpose. */
-    private WalSegmentName kept(WalSegmentName segment) {
-        WalSegmentName next = segment;
-        while (system.expiredWal().isRemoved(next)) {
-            next = requireNonNull(system.expiredWal().rangeOf(next)).last().next(size);
-        }
-        return next;
     }
 }

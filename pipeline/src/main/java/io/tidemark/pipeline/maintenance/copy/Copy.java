@@ -5,7 +5,6 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedCopy;
@@ -199,8 +198,7 @@ public final class Copy {
      * that has expired in the target would be removed there again.
      */
     private static boolean isWanted(List<ExpiredWal> expired, StoredObject object) {
-        WalSegmentName segment =
-                ObjectNames.parse(object.name()).map(CatalogName::walSegment).orElse(null);
+        WalSegmentName segment = ObjectNames.walSegment(object.name());
         return segment == null || expired.stream().allMatch(list -> list.rangeOf(segment) == null);
     }
 

@@ -8,7 +8,6 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.HoldChange;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
@@ -22,17 +21,17 @@ import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.expire.HoldReport.Standing;
 import io.tidemark.sinks.ObjectName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * Keeps a backup until a user releases it, whatever the policy says, and brings back an expired one. A hold is an object beside the
@@ -113,39 +112,26 @@ public record Holds(MarkWriter writer) {
                             label,
                             standing,
                             new BackupClosure(repository, system, backup).missing(),
-                            awaitOptional(reach(repository, system.system(), backup.header()))
-                                    .orElse(null));
+                            reach(system, backup.header()));
                 }
             }
         }
         return new HoldReport(repository.name(), label, standing, List.of("all of it"), null);
     }
 
-    /** Returns the last segment on the backup's own timeline that a recovery can reach without a gap. */
-    private static Mono<WalSegmentName> reach(Repository repository, SystemIdentifier system, @Nullable Header header) {
+    /** Returns the last segment on the backup's own timeline that a recovery can reach without a gap; null if there is none. */
+    private static @Nullable WalSegmentName reach(Inventory system, @Nullable Header header) {
         if (header == null || header.origin() == BackupOrigin.STOPPED) {
-            return Mono.empty();
+            return null;
         }
         WalSegmentSize size = header.cluster().segmentSize();
         WalSegmentName first = WalSegmentName.of(header.timeline(), header.redo(), size);
-        AtomicReference<WalSegmentName> expected = new AtomicReference<>(first);
-        return repository
-                .objects()
-                .names(ObjectNames.walPrefix(system, header.timeline()))
-                .mapNotNull(name -> ObjectNames.parse(name)
-                        .map(parsed -> segment(parsed.original()))
-                        .orElse(null))
-                .filter(segment -> segment.compareTo(first) >= 0)
-                .distinctUntilChanged()
-                .takeWhile(segment -> segment.equals(expected.getAndUpdate(known -> known.next(size))))
-                .takeLast(1)
-                .next();
-    }
-
-    private static @Nullable WalSegmentName segment(CatalogName name) {
-        if (name instanceof CatalogName.Segment segment) {
-            return segment.segment();
-        }
-        return name instanceof CatalogName.AsFound found ? found.segment() : null;
+        SegmentRuns wal = system.segments().copy();
+        wal.leaveOut(size);
+        return wal.spans(header.timeline(), size).stream()
+                .filter(span -> span.contains(first))
+                .findFirst()
+                .map(LogSpan::last)
+                .orElse(null);
     }
 }

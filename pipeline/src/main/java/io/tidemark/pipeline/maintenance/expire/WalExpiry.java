@@ -90,7 +90,8 @@ final class WalExpiry {
                 repository
                         .store()
                         .list(ObjectNames.walPrefix(id))
-                        .mapNotNull(WalExpiry::segment)
+                        .map(StoredObject::name)
+                        .mapNotNull(ObjectNames::walSegment)
                         .mergeComparingWith(streamed, Comparator.naturalOrder())
                         .distinctUntilChanged(),
                 segment -> {
@@ -157,7 +158,7 @@ final class WalExpiry {
     private void delete(SystemIdentifier system, ExpiredWal list) {
         AtomicReference<@Nullable WalSegmentName> counted = new AtomicReference<>();
         deletion.delete(repository.store().list(ObjectNames.walPrefix(system)).filter(object -> {
-            WalSegmentName segment = segment(object);
+            WalSegmentName segment = ObjectNames.walSegment(object.name());
             ExpiredWal.Range range = segment == null ? null : list.rangeOf(segment);
             // A segment counts once, even if it has several forms.
             if (range != null && !Objects.equals(segment, counted.getAndSet(segment))) {
@@ -166,10 +167,6 @@ final class WalExpiry {
             }
             return range != null && range.isRemoved();
         }));
-    }
-
-    private static @Nullable WalSegmentName segment(StoredObject object) {
-        return ObjectNames.parse(object.name()).map(CatalogName::walSegment).orElse(null);
     }
 
     long expiredSegments() {

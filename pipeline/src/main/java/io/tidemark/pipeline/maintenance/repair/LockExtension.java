@@ -21,7 +21,6 @@ import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -108,19 +107,8 @@ public final class LockExtension {
     }
 
     private static boolean isNotBefore(WalSegmentName first, ObjectName name) {
-        WalSegmentName segment =
-                ObjectNames.parse(name).map(LockExtension::segment).orElse(null);
+        WalSegmentName segment = ObjectNames.walSegment(name);
         return segment == null || segment.withTimeline(TimelineId.FIRST).compareTo(first) >= 0;
-    }
-
-    private static @Nullable WalSegmentName segment(CatalogName name) {
-        if (name instanceof CatalogName.Again again) {
-            return segment(again.original());
-        }
-        if (name instanceof CatalogName.Segment segment) {
-            return segment.segment();
-        }
-        return name instanceof CatalogName.AsFound asFound ? asFound.segment() : null;
     }
 
     private static Flux<ObjectName> names(Repository repository, String prefix) {

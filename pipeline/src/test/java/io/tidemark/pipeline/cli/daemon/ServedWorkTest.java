@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.pipeline.archive.ArchiveBench;
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -131,8 +132,10 @@ final class ServedWorkTest {
     private static JsonObject cluster(ServedWork work, Predicate<JsonObject> known) throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
         while (true) {
-            JsonElement clusters =
-                    Json.fields(work.reports().get(0).now().json()).get("clusters");
+            JsonElement clusters = JsonParser.parseString(
+                            Json.of(work.reports().get(0).now().json()))
+                    .getAsJsonObject()
+                    .get("clusters");
             JsonObject cluster = clusters.getAsJsonArray().get(0).getAsJsonObject();
             if (known.test(cluster)) {
                 return cluster;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.daemon.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.json.Json;
 import java.util.List;
@@ -41,7 +42,8 @@ final class StandingTest {
 
     @Test
     void json_hasTheSameFigures() {
-        JsonObject cluster = Json.fields(Standings.whole().json())
+        JsonObject cluster = JsonParser.parseString(Json.of(Standings.whole().json()))
+                .getAsJsonObject()
                 .getAsJsonArray("clusters")
                 .get(0)
                 .getAsJsonObject();

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -30,6 +31,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 
 /** A repository in memory whose WAL has several timelines, in segments of 1 MiB. */
 final class MadeTimelines implements AutoCloseable {
@@ -93,6 +95,12 @@ final class MadeTimelines implements AutoCloseable {
                 ObjectNames.history(MadeArchive.SYSTEM, TimelineId.of(timeline)),
                 "history",
                 text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Records that an expiry has removed these segments of the first timeline. */
+    void expired(long first, long last) {
+        ExpiredWal list = new ExpiredWal(1, NOW, List.of(new ExpiredWal.Range(name(1, first), name(1, last), null)));
+        put(ObjectNames.expiredWal(MadeArchive.SYSTEM, 1), "expired", list.write());
     }
 
     private void put(ObjectName name, String kind, byte[] content) {

@@ -181,6 +181,21 @@ final class RecoveryMapReaderTest {
 
     /** Replay ends at a damaged record, so later WAL does not help. */
     @Test
+    void expiredSegments_beforeOrAfterALostOne_areNotPartOfItsGap() {
+        for (int number : List.of(1, 6, 9)) {
+            MadeWal wal = MadeWal.from(segment(number));
+            wal.commit(10 + number, at((10 + number) + ":00:00"));
+            made.archive.put(wal, TimelineId.FIRST);
+        }
+        made.expired(3, 7);
+
+        assertThat(made.read().lanes().get(0).gaps())
+                .containsExactly(
+                        new Gap(at("11:00:00"), at("16:00:00"), name(1, 2), name(1, 2), 1, Cause.MISSING),
+                        new Gap(at("16:00:00"), at("19:00:00"), name(1, 8), name(1, 8), 1, Cause.MISSING));
+    }
+
+    @Test
     void damagedRecord_isAGap() {
         MadeWal wal = MadeWal.from(segment(1));
         for (int hour = 10; hour < 13; hour++) {

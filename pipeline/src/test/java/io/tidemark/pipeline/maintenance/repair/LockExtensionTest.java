@@ -3,6 +3,7 @@ package io.tidemark.pipeline.maintenance.repair;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.check.store.Fixture;
@@ -15,6 +16,7 @@ import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreCapabilities;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -46,6 +48,24 @@ final class LockExtensionTest {
         assertThat(store.locks.values()).containsOnly(Fixture.CLOCK.instant().plus(MONTH));
         assertThat(report.extended()).isEqualTo(7);
         assertThat(report.refusedCount()).isZero();
+    }
+
+    @Test
+    void partialSegmentsAndBackupHistoryFiles_areLockedOnlyFromTheOldestBackupOn() {
+        fixture.segments(1, 4);
+        fixture.backup();
+        List<String> old = List.of(segment(1) + ".00000028.backup", segment(1) + ".partial.0123456789abcdef");
+        List<String> needed = List.of(
+                segment(2) + ".00000028.backup",
+                segment(4) + ".partial.0123456789abcdef",
+                ObjectNames.history(Fixture.SYSTEM, TimelineId.of(2)).value());
+        old.forEach(name -> fixture.put(ObjectName.of(name), "wal", new byte[] {1}));
+        needed.forEach(name -> fixture.put(ObjectName.of(name), "wal", new byte[] {1}));
+        LockingStore store = new LockingStore(fixture.store, MONTH);
+
+        extend(store);
+
+        assertThat(store.locks.keySet()).containsAll(needed).doesNotContainAnyElementsOf(old);
     }
 
     @Test
