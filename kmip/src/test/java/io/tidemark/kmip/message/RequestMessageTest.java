@@ -178,7 +178,7 @@ final class RequestMessageTest {
                 .enumeration(Tag.RESULT_STATUS, 0)
                 .build();
 
-        refused("the answer to Get is one to 20", response(ProtocolVersion.V1_4, destroyed));
+        refused("the answer to Get is for 20", response(ProtocolVersion.V1_4, destroyed));
     }
 
     @Test

@@ -153,7 +153,7 @@ final class SystemReader {
         }
         if (left <= 0) {
             doubts.add("restore points are shown only for the newest " + searched
-                    + " WAL segments: `tidemark timeline` shows all");
+                    + " segments of WAL: `tidemark timeline` shows all");
         }
         found.addAll(awaitList(log.search(asked, LogSpan.Order.NEWEST_FIRST, SystemReader::isTelling)));
         found.stream()
