@@ -43,7 +43,7 @@ consider() {
 if [ -n "${TIDEMARK_JAVA:-}" ]; then
     consider "${TIDEMARK_JAVA%/bin/java}"
     java=$TIDEMARK_JAVA
-    { [ -x "$java" ] && [ ! -d "$java" ]; } || give_up 2 "TIDEMARK_JAVA=$java is no program"
+    { [ -x "$java" ] && [ ! -d "$java" ]; } || give_up 2 "TIDEMARK_JAVA=$java is not an executable file"
 elif [ -d "$bin/../runtime" ]; then
     # A package contains its own Java.
     refuse_what_others_can_change "$bin/../runtime" "$bin/../runtime/bin/java" "$bin/../runtime/lib/modules"

@@ -74,7 +74,7 @@ public final class Demo {
             Consumer<String> lines) {
         PostgresArchive archive = PostgresArchive.onClassPath()
                 .orElseThrow(() -> new PostgresFailed(
-                        "the demo's PostgreSQL is not beside this installation",
+                        "this installation does not include a PostgreSQL for the demo",
                         "run deploy/bin/tidemark demo in a source tree; the build puts PostgreSQL there"));
         if (!"amd64".equals(System.getProperty("os.arch"))) {
             throw new NotInThisVersion(
