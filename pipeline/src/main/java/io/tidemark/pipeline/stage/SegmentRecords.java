@@ -15,6 +15,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * Reads the records that begin in one segment. The last record may end in the next segment, of which only that part is read.
+ * Otherwise the next segment is not needed, and may be corrupt.
  */
 public final class SegmentRecords {
     private final WalSegmentName segment;
@@ -48,7 +49,9 @@ public final class SegmentRecords {
             Own own = new Own(segment.end(size), records);
             WalReader reader = new WalReader(segment, history, mainDataLimit, own, movedCatalogs);
             return Buffers.used(content, buffer -> reader.feed(buffer.nioBuffer()))
-                    .takeUntil(fed -> own.passed || reader.end().isPresent())
+                    .takeUntil(fed -> own.passed
+                            || reader.isCompleteUpTo(own.end)
+                            || reader.end().isPresent())
                     .then(Mono.defer(() -> own.passed ? Mono.empty() : ended(reader.finish())));
         });
     }

@@ -82,6 +82,11 @@ public final class WalReader {
         return Optional.ofNullable(end);
     }
 
+    /** Returns whether the input has reached this position, and no record is incomplete. */
+    public boolean isCompleteUpTo(Lsn lsn) {
+        return !position.isBefore(lsn) && !records.isInside();
+    }
+
     /** Returns the cluster's system identifier, unsigned; 0 until the first page header has been read. */
     public long systemIdentifier() {
         return pages.systemIdentifier();

@@ -73,7 +73,7 @@ final class AccessKeyTest {
     @Test
     void moreThanOneLine_andAForeignCharacter_areSaid() throws Exception {
         assertThat(refused(file("id", ID), file("secret", SECRET + "\n" + ID)))
-                .hasMessageContaining("has 2 lines")
+                .hasMessageContaining("has 2 non-empty lines")
                 .hasMessageNotContaining(ID);
         assertThat(refused(file("id", ID + "\u00a0x"), file("secret", SECRET)))
                 .hasMessageContaining("character at position 17");

@@ -44,6 +44,14 @@ public record RecoveryStop(
         return Optional.ofNullable(avoided == null ? reached : avoided.lsn());
     }
 
+    /** Returns the position after the last record that recovery reads, which is not later than the limit. */
+    public Lsn replayEnd(Lsn limit) {
+        return position()
+                .map(position -> position.plus(1))
+                .filter(limit::isAfter)
+                .orElse(limit);
+    }
+
     /** Returns the stop at the target itself, because no backup ends before the mark. */
     public RecoveryStop withoutGoingBack() {
         return new RecoveryStop(reached, null, invalid == null ? avoided : invalid);

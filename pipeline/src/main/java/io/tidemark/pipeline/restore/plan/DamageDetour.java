@@ -85,12 +85,7 @@ record DamageDetour(RestoreRequest request, Draft draft) {
             if (!Unreadable.isDamaged(corrupt)) {
                 throw corrupt;
             }
-            throw new IntegrityFailed(
-                    "WAL " + segment + " on the way to the target cannot be used: " + corrupt.getMessage(),
-                    "tidemark verify --repair takes it from another repository, and tidemark archive-push from a pg_wal that still"
-                            + " has it. You can restore to an earlier point: --lsn with a position before "
-                            + segment.start(draft.segmentSize()),
-                    corrupt);
+            throw new CorruptSegment(segment, draft.segmentSize(), corrupt).refusal();
         }
     }
 

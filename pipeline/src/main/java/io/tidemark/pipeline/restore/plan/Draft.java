@@ -38,7 +38,7 @@ import reactor.core.publisher.Flux;
  * @param end how far recovery can go, with the WAL that lies in the backup itself
  * @param until recovery reaches the target before this position. The same as {@code end} if only the WAL tells where the
  *     target lies
- * @param lastArchived when the last segment of {@code wal} was archived; null if there is none
+ * @param newest what the last segment of {@code wal} says about itself
  * @param lastCommit when the last transaction in this WAL ended; null if none did, or if the WAL cannot be read
  * @param asFound all segments that are stored under pg_tde's encryption
  * @param branch which content recovery follows, if WAL was archived with several contents
@@ -53,7 +53,7 @@ public record Draft(
         WalReach wal,
         Lsn end,
         Lsn until,
-        @Nullable Instant lastArchived,
+        LastSegment newest,
         @Nullable Instant lastCommit,
 
         WalAsFound asFound,
@@ -67,7 +67,7 @@ public record Draft(
 
     Draft with(RecoveryStop other) {
         return new Draft(
-                source, system, choice, tree, wal, end, until, lastArchived, lastCommit, asFound, branch, other, notes);
+                source, system, choice, tree, wal, end, until, newest, lastCommit, asFound, branch, other, notes);
     }
 
     Draft noting(String note) {
@@ -79,7 +79,7 @@ public record Draft(
                 wal,
                 end,
                 until,
-                lastArchived,
+                newest,
                 lastCommit,
                 asFound,
                 branch,
@@ -89,15 +89,20 @@ public record Draft(
 
     /** Returns the position after the last record that recovery reads, as far as that is known. */
     Lsn replayEnd() {
-        Lsn last = until.isBefore(walEnd()) ? until : walEnd();
-        return stop.position()
-                .map(position -> position.plus(1))
-                .filter(last::isAfter)
-                .orElse(last);
+        return stop.replayEnd(until.isBefore(walEnd()) ? until : walEnd());
     }
 
     /** Returns the segments on the way that the repository remembers as damaged. */
     List<Damage> damagedWal() {
+        return damagedWalBefore(replayEnd());
+    }
+
+    /** Whether any segment after the backup is known to be damaged, even if the target lies before it. */
+    boolean hasDamagedWal() {
+        return newest.corrupt() != null || !damagedWalBefore(walEnd()).isEmpty();
+    }
+
+    private List<Damage> damagedWalBefore(Lsn limit) {
         WalSegmentSize size = segmentSize();
         return system.inventory().damage().findings().stream()
                 .map(KnownDamage.Finding::damage)
@@ -106,7 +111,7 @@ public record Draft(
                     return segment != null
                             && segment.fits(size)
                             && segment.end(size).isAfter(backup().redo())
-                            && segment.start(size).isBefore(replayEnd())
+                            && segment.start(size).isBefore(limit)
                             && path().segmentAt(segment.start(size), size).equals(segment);
                 })
                 .toList();

@@ -132,6 +132,6 @@ public record PlanReport(
                 draft.end(),
                 Objects.toString(draft.branch().name(), null),
                 draft.lastCommit(),
-                draft.lastArchived());
+                draft.newest().archived());
     }
 }

@@ -160,7 +160,7 @@ public final class PlanText {
     }
 
     private static String archived(Draft draft, ZoneId here) {
-        Instant last = draft.lastArchived();
+        Instant last = draft.newest().archived();
         return last == null ? "" : "; last segment archived " + TargetTime.print(last, here);
     }
 

@@ -1,16 +1,13 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -70,7 +67,6 @@ public final class RestorePlanner {
     private final RestoreRequest request;
     private final PrincipalKeys principals;
     private final OldKeys oldKeys;
-    private final CatalogReader catalog;
     private final HistoryChoice histories;
     private final ClusterReader reader;
     private final Scheduler files;
@@ -96,9 +92,8 @@ public final class RestorePlanner {
         this.source = source;
         this.request = request;
         this.principals = principals;
-        this.catalog = new CatalogReader(source);
         this.histories = new HistoryChoice(source, request);
-        this.reader = new ClusterReader(source, request, catalog, histories);
+        this.reader = new ClusterReader(source, request, new CatalogReader(source), histories);
     }
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
@@ -309,8 +304,13 @@ public final class RestorePlanner {
                 request.atLeast() instanceof RecoveryTarget.Time
                         ? last.knownUntil().orElse(null)
                         : null);
-        Instant archived = lastArchived(cluster, choice.path(), branch, asFound);
-        Instant complete = last.completeUntil(request.target(), endOfLastSegment(cluster, branch, asFound));
+        StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
+        LastSegment newest = new LastSegment.Reader(source, cluster.system(), cluster.segmentSize(), branch, asFound)
+                .read(choice.path(), request.target());
+        if (newest.corrupt() != null) {
+            newest.corrupt().requireBehind(search.find().replayEnd(end));
+        }
+        Instant complete = last.completeUntil(request.target(), newest.completeUntil());
         List<TimelineId> forks = timelines
                 .forksOf(choice.path())
                 .map(TimelinePath::timeline)
@@ -319,7 +319,6 @@ public final class RestorePlanner {
         proof.requireTarget(complete, last.nearest(request.target(), complete), choice.path(), forks);
         List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
         asFound.requireOpen(closed);
-        StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
         proof.requireRecordAtTarget(found.getT2());
         Instant lastCommit = found.getT1().map(LastTransaction.End::time).orElse(null);
@@ -331,7 +330,7 @@ public final class RestorePlanner {
                 wal,
                 proof.end(),
                 proof.until(),
-                archived,
+                newest,
                 lastCommit,
                 asFound,
                 branch,
@@ -353,41 +352,5 @@ public final class RestorePlanner {
                     + " all other segments");
         }
         return all;
-    }
-
-    /** Returns a time up to which the last segment shows that no commit is missing, if the target is a time. */
-    private @Nullable Instant endOfLastSegment(StoredCluster cluster, WalBranch branch, WalAsFound asFound) {
-        WalSegmentName through = branch.wal().through();
-        Optional<Instant> unarchived = cluster.system().unarchived().lastWrite(through);
-        if (through == null
-                || unarchived.isPresent()
-                || request.target().kind() != RecoveryTarget.Kind.TIME
-                || asFound.objectOf(through).isEmpty()
-                        && !branch.objects().containsKey(through)
-                        && !cluster.system().inventory().normalSegments().contains(through)) {
-            return unarchived.orElse(null);
-        }
-        return awaitOptional(catalog.completeUntil(asFound.objectOf(through)
-                        .orElseGet(() -> branch.objectOf(cluster.system().system(), through))))
-                .orElse(null);
-    }
-
-    private @Nullable Instant lastArchived(
-            StoredCluster cluster, TimelinePath path, WalBranch branch, WalAsFound asFound) {
-        SystemIdentifier system = cluster.system().system();
-        WalSegmentName through =
-                cluster.system().unarchived().archivedThrough(branch.wal(), path, cluster.segmentSize());
-        if (branch.archived() != null || through == null) {
-            return branch.archived();
-        }
-        return await(Mono.justOrEmpty(asFound.objectOf(through))
-                .switchIfEmpty(
-                        cluster.system().inventory().normalSegments().contains(through)
-                                ? Mono.just(ObjectNames.segment(system, through))
-                                : new StoredSegments(source.objects(), system)
-                                        .withStreamed(cluster.segmentSize())
-                                        .find(through)
-                                        .map(form -> form.name().objectName()))
-                .flatMap(catalog::written));
     }
 }

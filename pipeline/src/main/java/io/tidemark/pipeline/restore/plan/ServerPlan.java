@@ -226,6 +226,7 @@ final class ServerPlan {
     private boolean mayFailBehindTarget() {
         WalSegmentSize size = draft.segmentSize();
         return !draft.wal().gaps().isEmpty()
+                || draft.hasDamagedWal()
                 || contents.tde().isEncryptedLater()
                 || draft.asFound().segments().stream()
                         .anyMatch(segment -> !segment.start(size).isBefore(draft.until()));

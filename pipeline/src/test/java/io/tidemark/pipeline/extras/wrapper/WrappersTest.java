@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -397,7 +398,12 @@ final class WrappersTest {
 
         ProcessHandle.of(Long.parseLong(said[0]))
                 .ifPresent(process -> process.onExit().join());
-        assertThat(Path.of(said[1]).getParent()).doesNotExist();
+        // If the wrapper was still starting the command, its own thread removes the directory.
+        Path made = Path.of(said[1]).getParent();
+        for (int waited = 0; Files.exists(made) && waited < 6_000; waited++) {
+            LockSupport.parkNanos(10_000_000);
+        }
+        assertThat(made).doesNotExist();
     }
 
     @Test

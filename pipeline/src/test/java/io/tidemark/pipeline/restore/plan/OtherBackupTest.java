@@ -149,7 +149,7 @@ final class OtherBackupTest {
                         draft.wal(),
                         draft.end(),
                         draft.until(),
-                        draft.lastArchived(),
+                        draft.newest(),
                         draft.lastCommit(),
                         draft.asFound(),
                         draft.branch(),
