@@ -74,15 +74,33 @@ final class FixedHistoriesTest {
             Writes.transaction(history, 600);
             Accidents.promote(history);
             production.crash();
-            assertThat(production
-                            .cluster()
-                            .product()
-                            .in(production.data())
-                            .run("archive-push", "pg_wal/00000002.history")
-                            .exit())
-                    .isZero();
+            push(production, "00000002.history");
             new Restores(history).replace(delta(history), Target.head(history, 2));
         });
+    }
+
+    /** A backup stores the history file of its timeline. PostgreSQL would not archive an earlier one that archive-get has delivered. */
+    @Test
+    void historyFileOfAnEarlierPromotion_isArchivedAfterTheRestore() throws Exception {
+        histories.run(9, layout(Layout.Wal.PLAIN), history -> {
+            Production production = history.production();
+            production.outage(Production.Outage.ARCHIVING);
+            production.cluster().killDaemons();
+            for (int promotion = 0; promotion < 2; promotion++) {
+                Accidents.promote(history);
+                Cluster.execute(production.session(), "SELECT pg_switch_wal()");
+                Writes.transaction(history, 5);
+            }
+            production.crash();
+            push(production, "00000003.history");
+            new Restores(history).replace(delta(history), Target.head(history, 3));
+        });
+    }
+
+    private static void push(Production production, String file) {
+        Programs.Outcome pushed =
+                production.cluster().product().in(production.data()).run("archive-push", "pg_wal/" + file);
+        assertThat(pushed.exit()).as(pushed.said()).isZero();
     }
 
     /** The last archived segment was archived after the target's time, but the commit is in the next one. */

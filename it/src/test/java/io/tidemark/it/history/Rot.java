@@ -27,13 +27,14 @@ final class Rot {
     static void damage(History history) throws IOException, SQLException {
         boolean hasSecond = history.layout().hasSecondRepository();
         Backups.online(history);
+        String label = newestBackup(history);
         Writes.rows(history);
         history.archiveEverything();
         if (hasSecond) {
             Backups.copy(history);
         }
         verify(history);
-        Path object = history.oneOf(needed(history));
+        Path object = history.oneOf(needed(history, label));
         byte[] sound = Files.readAllBytes(object);
         harm(history, object, sound);
 
@@ -44,6 +45,10 @@ final class Rot {
             history.must(History.words(VERIFY, "--repair"));
             new Restores(history).copy();
             return;
+        }
+        if (!object.toString().contains("/backup/")) {
+            // The corrupt segment is the last one, and the backup has ended before it.
+            new Restores(history).copy(Target.endOfBackup(history, label));
         }
         Backups.online(history);
         history.archiveEverything();
@@ -61,9 +66,11 @@ final class Rot {
         history.must(VERIFY);
     }
 
-    private static List<Path> needed(History history) throws IOException {
-        String label =
-                List.copyOf(history.backups().keySet()).get(history.backups().size() - 1);
+    private static String newestBackup(History history) {
+        return List.copyOf(history.backups().keySet()).get(history.backups().size() - 1);
+    }
+
+    private static List<Path> needed(History history, String label) throws IOException {
         try (Stream<Path> all = Files.walk(history.production().cluster().repository("first"))) {
             List<Path> files = all.filter(Files::isRegularFile).sorted().toList();
             List<Path> needed = new ArrayList<>(files.stream()

@@ -3,7 +3,6 @@ package io.tidemark.it.history;
 import io.tidemark.it.history.CommitLedger.Commit;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -32,6 +31,15 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
     /** The last commit of production. */
     static Target head(History history, long timeline) {
         return new Target(List.of(), List.of(history.ledger().head()), timeline, Target::hasWindow);
+    }
+
+    static Target endOfBackup(History history, String label) {
+        Commit last = history.backups().get(label);
+        return new Target(
+                List.of("--immediate", "--backup", label),
+                List.of(last),
+                last.timeline(),
+                promises -> promises.keeps(label));
     }
 
     private static boolean hasWindow(Promises promises) {
@@ -168,12 +176,8 @@ record Target(List<String> words, List<Commit> expected, long timeline, Predicat
         }
 
         Target backup() {
-            Map.Entry<String, Commit> backup = history.oneOf(history.backups().entrySet());
-            return new Target(
-                    List.of("--immediate", "--backup", backup.getKey()),
-                    List.of(backup.getValue()),
-                    backup.getValue().timeline(),
-                    promises -> promises.keeps(backup.getKey()));
+            return endOfBackup(
+                    history, history.oneOf(history.backups().entrySet()).getKey());
         }
 
         Optional<Target> edgeOfWindow(Promises promises) {

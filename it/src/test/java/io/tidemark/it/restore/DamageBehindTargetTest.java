@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +72,10 @@ final class DamageBehindTargetTest {
         assertRefused("--latest");
         assertRefused("--time", ledger.commit(7).time());
         // Only the next transaction would show PostgreSQL that this time is reached.
-        assertRefused("--time", ledger.commit(6).time());
+        Matcher hint = Pattern.compile("--lsn (\\S+) is the last transaction")
+                .matcher(assertRefused("--time", ledger.commit(6).time()));
+        assertThat(hint.find()).isTrue();
+        assertThat(cluster.recovered("hint", "--lsn", hint.group(1))).isEqualTo(ledger.stateAfter(6));
     }
 
     @Test
@@ -96,7 +101,8 @@ final class DamageBehindTargetTest {
         assertThat(cluster.recovered(copy)).isEqualTo(ledger.stateAfter(2));
     }
 
-    private void assertRefused(String... target) {
+    /** Returns the error. */
+    private String assertRefused(String... target) {
         Path directory = cluster.directory().resolve("refused");
         List<String> words = new ArrayList<>(List.of("--to", directory.toString()));
         words.addAll(List.of(target));
@@ -106,6 +112,7 @@ final class DamageBehindTargetTest {
         assertThat(outcome.exit()).as(outcome.said()).isEqualTo(4);
         assertThat(outcome.errors()).contains(segments.get(2).getFileName() + " on the way", "--lsn");
         assertThat(directory).doesNotExist();
+        return outcome.errors();
     }
 
     private static void cut(Path object) throws IOException {

@@ -12,8 +12,11 @@ import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectName;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -44,6 +47,17 @@ record InheritedHistory(ObjectName object, String text) {
                 .distinct(InheritedHistory::text)
                 .collectList()
                 .flatMap(found -> found.size() == 1 ? Mono.just(found.get(0)) : Mono.empty());
+    }
+
+    /**
+     * Returns whether the server has the same file and has yet to archive it. Then it must use its own, because it marks a file
+     * that it has got from the archive as archived. Blocks. Source: PostgreSQL 17, {@code KeepFileRestoredFromArchive}.
+     */
+    boolean waitsIn(Path dataDirectory, WalFileName.History name) {
+        Path file = dataDirectory.resolve("pg_wal/" + name);
+        return Files.exists(file.resolveSibling("archive_status/" + name + ".ready"))
+                && Files.exists(file)
+                && LocalHistories.text(file).equals(text);
     }
 
     /** Returns the bytes of the file, given. */

@@ -96,7 +96,11 @@ final class RepositorySearch {
         return request.file() instanceof WalFileName.History history
                         && request.branch().sha256Of(history.toString()).isEmpty()
                 ? InheritedHistory.of(repository.objects(), origin.system(), history.timeline())
-                        .flatMap(found -> deliver(found.object(), found::content))
+                        .flatMap(found -> Mono.fromCallable(() -> found.waitsIn(origin.directory(), history))
+                                .subscribeOn(files)
+                                .flatMap(waits -> waits
+                                        ? Mono.<Answer>just(new Answer.Absent())
+                                        : deliver(found.object(), found::content)))
                 : Mono.empty();
     }
 

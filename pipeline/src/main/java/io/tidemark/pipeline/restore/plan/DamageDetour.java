@@ -85,7 +85,7 @@ record DamageDetour(RestoreRequest request, Draft draft) {
             if (!Unreadable.isDamaged(corrupt)) {
                 throw corrupt;
             }
-            throw new CorruptSegment(segment, draft.segmentSize(), corrupt).refusal();
+            throw new CorruptSegment(segment, corrupt).refusal(draft.log(), draft.backup());
         }
     }
 

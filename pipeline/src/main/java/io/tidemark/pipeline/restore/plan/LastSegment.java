@@ -42,7 +42,7 @@ public record LastSegment(
                 if (through == null || !Unreadable.isDamaged(why)) {
                     throw why;
                 }
-                return new LastSegment(null, null, new CorruptSegment(through, size, why));
+                return new LastSegment(null, null, new CorruptSegment(through, why));
             }
         }
 

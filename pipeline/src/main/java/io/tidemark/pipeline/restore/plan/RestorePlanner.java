@@ -307,8 +307,10 @@ public final class RestorePlanner {
         StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
         LastSegment newest = new LastSegment.Reader(source, cluster.system(), cluster.segmentSize(), branch, asFound)
                 .read(choice.path(), request.target());
-        if (newest.corrupt() != null) {
-            newest.corrupt().requireBehind(search.find().replayEnd(end));
+        CorruptSegment corrupt = newest.corrupt();
+        if (corrupt != null
+                && search.find().replayEnd(end).isAfter(corrupt.segment().start(cluster.segmentSize()))) {
+            throw corrupt.refusal(log(cluster, choice, branch), choice.backup());
         }
         Instant complete = last.completeUntil(request.target(), newest.completeUntil());
         List<TimelineId> forks = timelines
