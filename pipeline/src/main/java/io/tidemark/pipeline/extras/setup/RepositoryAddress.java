@@ -19,15 +19,18 @@ import java.util.regex.Pattern;
 public record RepositoryAddress(String name, Map<String, String> settings) {
     private static final Pattern URL = Pattern.compile("(?i)([a-z][a-z0-9+.-]*)://([^/]*)/*(.*?)/*");
 
+    /** Relative paths that were meant as something else: a mistyped URL, another host, or a home directory that no shell has expanded. */
+    private static final Pattern MISTYPED = Pattern.compile("~|[^/]*:|[^/.]+//");
+
     public RepositoryAddress {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    /** @throws UsageError for a URL that names no known kind of store */
+    /** @throws UsageError for a mistyped URL, or one that names no known kind of store */
     public static RepositoryAddress parse(String text, Path workingDirectory) {
         Matcher url = URL.matcher(text.strip());
         if (!url.matches()) {
-            if (text.isBlank()) {
+            if (text.isBlank() || MISTYPED.matcher(text.strip()).lookingAt()) {
                 throw unknown();
             }
             return new RepositoryAddress(

@@ -1,0 +1,43 @@
+package io.tidemark.pipeline.extras.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.pipeline.failure.UsageError;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class RepositoryAddressTest {
+    private static final Path HERE = Path.of("/home/postgres");
+
+    /** The user would believe that the backups are somewhere else. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "s3:/backups",
+                "s3:backups",
+                "s3//backups",
+                "gs;//backups",
+                "backup@vault:/srv",
+                "~/backups",
+                "ftp://vault"
+            })
+    void mistypedAddress_isNotTakenForADirectory(String text) {
+        assertThatThrownBy(() -> RepositoryAddress.parse(text, HERE))
+                .isInstanceOf(UsageError.class)
+                .hasMessageContaining("neither a directory nor the URL");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backups, /home/postgres/backups",
+        "./s3:backups, /home/postgres/s3:backups",
+        "/mnt/a:b//c/, /mnt/a:b/c",
+        "../backups, /home/backups"
+    })
+    void directory_isMadeAbsolute(String text, String directory) {
+        assertThat(RepositoryAddress.parse(text, HERE).settings()).containsEntry("directory", directory);
+    }
+}
