@@ -40,12 +40,14 @@ final class RehearsalStep {
         words.addAll(target.words());
         words.addAll(new Restores(history).keyOptions());
 
+        boolean mayMeetAGap = Restores.mayMeetAGap(history, target);
         Programs.Outcome outcome = history.tidemark(words);
 
         boolean planned = outcome.output().contains("backup      ");
         boolean promised = Accidents.mayPromote(history)
                 && target.promised().test(promises)
-                && !outcome.errors().contains("--timeline");
+                && !outcome.errors().contains("--timeline")
+                && !(mayMeetAGap && outcome.errors().contains(Restores.GAP));
         assertThat(outcome.succeeded() || !(planned || promised))
                 .as("the rehearsal of %s has passed: %s", target.expected(), outcome.said())
                 .isTrue();

@@ -40,6 +40,8 @@ final class Restores {
 
     private static final Pattern MOVE_HINT = Pattern.compile("if no server needs them, move '([^']+)' away");
 
+    static final String GAP = "missing on the way to the target";
+
     private final History history;
     private final Production production;
 
@@ -214,12 +216,8 @@ final class Restores {
     private boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
             throws IOException {
         boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history));
-        // The history file of a promotion may be archived while the WAL before it still waits. Then the archive has no
-        // clean end.
-        boolean mayMeetAGap = history.production().outage() == Production.Outage.ARCHIVING
-                && target.words().isEmpty()
-                && !options.contains("--in-place")
-                && !options.contains("--delta");
+        boolean mayMeetAGap =
+                mayMeetAGap(history, target) && !options.contains("--in-place") && !options.contains("--delta");
         List<String> words = new ArrayList<>(List.of("restore"));
         words.addAll(options);
         Map<Path, String> before = listing(directories);
@@ -242,12 +240,25 @@ final class Restores {
             } else if (outcome.errors().contains("--timeline") && !words.contains("--timeline")) {
                 words.addAll(List.of("--timeline", Long.toString(target.timeline())));
             } else {
-                assertThat(mustSucceed
-                                && !(mayMeetAGap && outcome.errors().contains("missing on the way to the target")))
+                assertThat(mustSucceed && !(mayMeetAGap && outcome.errors().contains(GAP)))
                         .as("info calls this target recoverable: %s", target.expected())
                         .isFalse();
                 return false;
             }
+        }
+    }
+
+    /**
+     * The history file of a promotion may be archived while the WAL before it still waits, also without an outage. Until that WAL
+     * follows, the archive has no clean end.
+     */
+    static boolean mayMeetAGap(History history, Target target) throws IOException {
+        Path status = history.production().data().resolve("pg_wal/archive_status");
+        if (!target.words().isEmpty() || !Files.isDirectory(status)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(status)) {
+            return files.anyMatch(file -> file.toString().endsWith(".ready"));
         }
     }
 
