@@ -32,6 +32,15 @@ record CallingProcess(long id) {
             environment.put(parts[0], parts[1]);
         }
 
+        // Most scenarios count on calls that do only their own file, as they do while a daemon starts.
+        String call = "tidemark.launcher.call";
+        System.clearProperty(call);
+        if (environment.containsKey("WARM_JAVA_BATCHES")) {
+            texts("cmdline").stream()
+                    .filter(word -> word.startsWith("-D" + call + "="))
+                    .forEach(word -> System.setProperty(call, word.substring(word.indexOf('=') + 1)));
+        }
+
         enter(Files.readSymbolicLink(file("cwd")));
     }
 

@@ -168,10 +168,11 @@ public final class Cluster implements AutoCloseable {
         return new Cluster(environment, 17, List.of("local"), environment.anotherInstallation(), Map.of());
     }
 
-    /** Returns a cluster of PostgreSQL 17 for which Java sees this many processors. */
+    /** Returns a cluster of PostgreSQL 17 for which Java sees this many processors. Without a daemon, its calls run batches. */
     public static Cluster withProcessors(TestEnvironment environment, List<String> repositories, int processors) {
         Map<String, String> variables = new LinkedHashMap<>(environment.warmJava());
         variables.put("TIDEMARK_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + processors);
+        variables.put("WARM_JAVA_BATCHES", "yes");
         return new Cluster(environment, 17, repositories, environment.product(), variables);
     }
 

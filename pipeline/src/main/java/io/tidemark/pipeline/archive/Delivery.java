@@ -83,33 +83,52 @@ final class Delivery {
      */
     Mono<Void> write(FoundFile found, FetchRequest request, Admission admission) {
         return Mono.defer(() -> {
-                    DurableFile file = destination(request, admission);
+                    DurableFile file = destination(
+                            request,
+                            MADE_DURABLE_BY_POSTGRESQL.contains(request.destination())
+                                    ? Synchronising.BY_ITS_READER
+                                    : Synchronising.HERE,
+                            admission);
                     return rewriting.write(
                             request.file(),
                             found.plaintext(),
                             rewritten -> file.write(content(request.file(), rewritten, found)));
                 })
                 .onErrorMap(Delivery::isOfTheDestination, error -> notWritten(request, error))
-                .then(Mono.fromRunnable(() -> events.report(Event.of(ArchiveEvent.FETCHED)
-                        .with("file", request.file())
-                        .with("repository", found.repository())
-                        .with("object", found.object()))));
+                .then(reported(found, request));
+    }
+
+    /** Writes a segment that PostgreSQL has not asked for yet, and does not make it durable. Fails if it is too early for that. */
+    Mono<Void> writeAhead(FoundFile found, FetchRequest request) {
+        return Mono.defer(() -> {
+                    DurableFile file = destination(request, Synchronising.BY_ITS_READER, Admission.always());
+                    return rewriting.writeAhead(
+                            request.file().segment().orElseThrow(),
+                            found.plaintext(),
+                            rewritten -> file.write(content(request.file(), rewritten, found)));
+                })
+                .then(reported(found, request));
+    }
+
+    private Mono<Void> reported(FoundFile found, FetchRequest request) {
+        return Mono.fromRunnable(() -> events.report(Event.of(ArchiveEvent.FETCHED)
+                .with("file", request.file())
+                .with("repository", found.repository())
+                .with("object", found.object())));
     }
 
     /**
      * PostgreSQL removes files named {@code xlogtemp.*} from pg_wal when it starts. So what a crash leaves behind does not stay
      * for ever.
      */
-    private DurableFile destination(FetchRequest request, Admission admission) {
+    private DurableFile destination(FetchRequest request, Synchronising synchronising, Admission admission) {
         byte[] unique = new byte[8];
         random.nextBytes(unique);
         return new DurableFile(
                 origin.directory().resolve(request.destination()),
                 "xlogtemp.tidemark-" + HexFormat.of().formatHex(unique),
                 files,
-                MADE_DURABLE_BY_POSTGRESQL.contains(request.destination())
-                        ? Synchronising.BY_ITS_READER
-                        : Synchronising.HERE,
+                synchronising,
                 admission);
     }
 

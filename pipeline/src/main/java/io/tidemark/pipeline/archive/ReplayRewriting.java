@@ -46,6 +46,10 @@ final class ReplayRewriting {
         boolean isNothing() {
             return keys == null && tablespaces == CreatedTablespaces.AS_RECORDED;
         }
+
+        ReplayRules rulesWithoutKey() {
+            return new ReplayRules(keys == null ? null : withoutKey(keys), tablespaces);
+        }
     }
 
     /**
@@ -73,14 +77,28 @@ final class ReplayRewriting {
                             rules -> attempt(rules, () -> writing.apply(rewritten(segment.name(), plaintext, rules)));
                     ReplayRewrite keys = asked.keys();
                     return keys == null
-                            ? attempt.apply(new ReplayRules(null, asked.tablespaces()))
-                            : attempt.apply(new ReplayRules(withoutKey(keys), asked.tablespaces()))
+                            ? attempt.apply(asked.rulesWithoutKey())
+                            : attempt.apply(asked.rulesWithoutKey())
                                     .onErrorResume(
                                             KeyWanted.class,
                                             wanted -> withKey(
                                                     keys,
                                                     key -> attempt.apply(new ReplayRules(key, asked.tablespaces()))));
                 });
+    }
+
+    /**
+     * Does the same before PostgreSQL has replayed the segments in front of this one. Fails if a record needs the principal key or
+     * the place of a tablespace: that replay may still change both.
+     */
+    Mono<Void> writeAhead(
+            WalSegmentName segment,
+            Supplier<Flux<ByteBuf>> plaintext,
+            Function<Supplier<Flux<ByteBuf>>, Mono<Void>> writing) {
+        return Mono.fromCallable(() -> asked(segment.timeline()))
+                .subscribeOn(files)
+                .flatMap(asked -> writing.apply(
+                        asked.isNothing() ? plaintext : rewritten(segment, plaintext, asked.rulesWithoutKey())));
     }
 
     /** Reads small files of the data directory. Blocks. */

@@ -130,6 +130,15 @@ public final class WalFetcher {
                 .doOnDiscard(HeldSegment.class, HeldSegment::close);
     }
 
+    /** Does the same into the file that the request names, as the server will read it. Returns whether it is there. */
+    public Mono<Boolean> aheadIntoFile(FetchRequest request) {
+        return inTurn(repository -> repository
+                        .use(opened -> search(opened, request, found -> delivery.writeAhead(found, request))
+                                .deliverIfFound())
+                        .onErrorResume(Exception.class, error -> Mono.empty()))
+                .any(answer -> answer instanceof Answer.Found);
+    }
+
     /**
      * Writes a segment from memory to the place that PostgreSQL has named. It is encrypted and rewritten by what the data
      * directory says now, not by what it said when the segment was fetched.

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundStart {
     private static final Duration BETWEEN_STARTS = Duration.ofMinutes(1);
+    private static final Duration LONGEST_START = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /**
      * The line of {@code postmaster.pid} with the server's status, counted from 0: {@code LOCK_FILE_LINE_PM_STATUS} in
@@ -89,6 +90,15 @@ public final class BackgroundStart {
         }
     }
 
+    /** Returns whether a daemon was started a moment ago, so that it will answer the next call or one soon after. Blocks. */
+    public boolean isOnItsWay() {
+        try {
+            return wasTriedWithin(LONGEST_START);
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
     private @Nullable String whyNot(Path dataDirectory) throws IOException {
         if (!Files.isExecutable(program.client())) {
             return "there is no " + program.client();
@@ -105,7 +115,7 @@ public final class BackgroundStart {
                 return "one is already running";
             }
         }
-        return wasTriedLately() ? "one was started within the last minute" : null;
+        return wasTriedWithin(BETWEEN_STARTS) ? "one was started within the last minute" : null;
     }
 
     /**
@@ -129,10 +139,10 @@ public final class BackgroundStart {
         }
     }
 
-    private boolean wasTriedLately() throws IOException {
+    private boolean wasTriedWithin(Duration time) throws IOException {
         try {
             FileTime last = Files.getLastModifiedTime(places.get(0).lastStart());
-            return Duration.between(last.toInstant(), clock.instant()).abs().compareTo(BETWEEN_STARTS) < 0;
+            return Duration.between(last.toInstant(), clock.instant()).abs().compareTo(time) < 0;
         } catch (NoSuchFileException never) {
             return false;
         }

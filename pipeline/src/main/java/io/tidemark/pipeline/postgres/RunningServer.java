@@ -30,7 +30,28 @@ public final class RunningServer {
      *
      * @param started start time, as it is written in the file
      */
-    public record Run(long pid, String started) {}
+    public record Run(long pid, String started) {
+        /**
+         * How many processes may be between the server and the caller: archiver, shell, launcher, client, and wrappers of an
+         * administrator.
+         */
+        private static final int MOST_GENERATIONS = 12;
+
+        /**
+         * Returns whether the server has started a process, directly or through other processes. A call that a person makes is not
+         * the server's.
+         */
+        public boolean hasStarted(long process) {
+            Optional<ProcessHandle> ancestor = ProcessHandle.of(process);
+            for (int i = 0; i < MOST_GENERATIONS && ancestor.isPresent(); i++) {
+                if (ancestor.get().pid() == pid) {
+                    return true;
+                }
+                ancestor = ancestor.get().parent();
+            }
+            return false;
+        }
+    }
 
     /** Returns the present run on the directory; empty if there is none, or if its process is not visible from here. */
     public static Optional<Run> run(Path dataDirectory) throws IOException {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.archive;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNullElse;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -100,16 +102,29 @@ public final class ArchiveGetCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        Mono<ExitCode> answer = Mono.defer(() -> answered(
-                context,
-                context.cluster(),
-                Path.of(""),
-                (origin, repositories, fetcher, request) -> fetcher.fetch(request)));
+        NextCall next = new NextCall(context);
+        AtomicReference<Asked> asked = new AtomicReference<>();
+        Mono<ExitCode> answer = Mono.defer(() ->
+                answered(context, context.cluster(), Path.of(""), (origin, repositories, fetcher, request) -> {
+                    asked.set(new Asked(origin, fetcher, request));
+                    return fetcher.fetch(request);
+                }));
         if (asOf != null) {
             context.readAsOf(fixedTime(asOf));
         }
-        return await(NextTimeDaemon.after(answer, context));
+        ExitCode code = await(next.startDaemonAfter(answer));
+        Asked done = asked.get();
+        if (code == ExitCode.DONE && done != null) {
+            next.batchUnlessDaemon(
+                    done.origin(),
+                    context.configuration().archiveGet().deadline(),
+                    batch -> batch.fetchAfter(
+                            done.request(), Path.of(requireNonNullElse(branch, ChosenBranch.FILE)), done.fetcher()));
+        }
+        return code;
     }
+
+    private record Asked(Origin origin, WalFetcher fetcher, FetchRequest request) {}
 
     /** A time such as "10 minutes ago" would be another one for each segment. */
     private static Instant fixedTime(String text) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.archive;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.archive.Origin;
+import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -30,14 +31,24 @@ public final class ArchivePushCommand implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        return await(NextTimeDaemon.after(pushed(context), context));
+        NextCall next = new NextCall(context);
+        Pushed pushed = await(next.startDaemonAfter(pushed(context)));
+        next.batchUnlessDaemon(
+                pushed.origin(),
+                context.configuration().archivePush().deadline(),
+                batch -> batch.pushAfter(file(), pushed.archiver()));
+        return ExitCode.DONE;
     }
 
-    private Mono<ExitCode> pushed(CommandContext context) {
-        return Mono.fromCallable(() -> new WalOperations(context, context.cluster())
-                        .archiver(Origin.find(context.cluster().dataDirectory(), Path.of("")), Reach.ALL))
+    private record Pushed(Origin origin, WalArchiver archiver) {}
+
+    private Mono<Pushed> pushed(CommandContext context) {
+        return Mono.fromCallable(() -> {
+                    Origin origin = Origin.find(context.cluster().dataDirectory(), Path.of(""));
+                    return new Pushed(
+                            origin, new WalOperations(context, context.cluster()).archiver(origin, Reach.ALL));
+                })
                 .subscribeOn(context.files())
-                .flatMap(archiver -> archiver.push(file()))
-                .thenReturn(ExitCode.DONE);
+                .flatMap(pushed -> pushed.archiver().push(file()).thenReturn(pushed));
     }
 }

@@ -19,7 +19,7 @@ import reactor.core.publisher.Mono;
  */
 record DaemonProbe(DaemonRules rules, Path client, Mono<String> status) implements Probe {
     private static final String SLOW =
-            ": each segment starts Java, which makes archiving and recovery several times slower";
+            ": each batch of segments starts Java, which makes archiving and recovery slower";
 
     @Override
     public void examine(ProbeReport report) {

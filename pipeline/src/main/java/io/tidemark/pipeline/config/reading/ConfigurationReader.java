@@ -89,7 +89,8 @@ public final class ConfigurationReader {
         return config != null ? config : environment.getOrDefault("TIDEMARK_CONFIG", "");
     }
 
-    private static EffectiveConfiguration.Text readFile(
+    /** Returns the text of the configuration file, without checking its settings. Blocks. */
+    public static EffectiveConfiguration.Text readFile(
             @Nullable String config, Map<String, String> environment, Path workingDirectory) {
         String named = named(config, environment);
         try {

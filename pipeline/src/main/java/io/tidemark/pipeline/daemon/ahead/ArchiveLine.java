@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.daemon.ahead;
 
+import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
 import io.tidemark.pipeline.stage.FileStamp;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -28,12 +28,6 @@ public final class ArchiveLines implements Disposable {
      */
     private static final int MORE_THAN_WORKERS = 4;
 
-    /**
-     * How many processes may be between the server and the caller: archiver, shell, launcher, client, and wrappers of an
-     * administrator.
-     */
-    private static final int MOST_GENERATIONS = 12;
-
     private final CommandContext context;
     private final MemoryBudget memory;
     private final Archived archived;
@@ -77,27 +71,12 @@ public final class ArchiveLines implements Disposable {
                         return pushing(request).apply(request.file(), Mono.empty());
                     }
                     ArchiveLine line = line(request, run.get());
-                    return isDescendant(run.get().pid(), request.caller())
+                    return run.get().hasStarted(request.caller())
                             ? line.pushAndGoOn(request.file())
                             : line.push(request.file());
                 })
                 .subscribeOn(context.files())
                 .flatMap(pushed -> pushed);
-    }
-
-    /**
-     * Returns whether the server has started a process, directly or through other processes. A call that a person makes is not
-     * the server's.
-     */
-    private static boolean isDescendant(long server, long process) {
-        Optional<ProcessHandle> ancestor = ProcessHandle.of(process);
-        for (int i = 0; i < MOST_GENERATIONS && ancestor.isPresent(); i++) {
-            if (ancestor.get().pid() == server) {
-                return true;
-            }
-            ancestor = ancestor.get().parent();
-        }
-        return false;
     }
 
     private BiFunction<Path, Mono<Void>, Mono<Void>> pushing(Request request) {

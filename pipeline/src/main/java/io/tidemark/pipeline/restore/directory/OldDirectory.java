@@ -51,7 +51,7 @@ public final class OldDirectory {
                     + "|postmaster\\.external\\.pid|promote|backup_manifest|(backup_label|tablespace_map)\\.old");
     /** What PostgreSQL writes into {@code pg_wal} and needs only for a moment, or makes again. */
     private static final Pattern PASSING = Pattern.compile(
-            "xlogtemp\\..*|RECOVERYXLOG|RECOVERYHISTORY|archive_status/.*|summaries/.*|tidemark\\.restore");
+            "xlogtemp\\..*|RECOVERYXLOG|RECOVERYHISTORY|archive_status/.*|summaries/.*|tidemark\\.restore|tidemark-batch(/.*)?");
 
     private final Path root;
     private final ManifestSurvey backup;

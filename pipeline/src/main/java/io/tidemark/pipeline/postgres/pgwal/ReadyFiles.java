@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.daemon.ahead;
+package io.tidemark.pipeline.postgres.pgwal;
 
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The files that PostgreSQL wants archived, in the order in which it asks for them: history files first, then by name. Source:
  * PostgreSQL 17, ready_file_comparator (pgarch.c).
  */
-final class ReadyFiles {
-    static final Comparator<String> ORDER =
+public final class ReadyFiles {
+    public static final Comparator<String> ORDER =
             Comparator.comparing((String name) -> !name.endsWith(".history")).thenComparing(Comparator.naturalOrder());
 
     private static final String SUFFIX = ".ready";
@@ -24,26 +24,26 @@ final class ReadyFiles {
     private final Path directory;
     private final AtomicLong sorted = new AtomicLong();
 
-    ReadyFiles(Path dataDirectory) {
+    public ReadyFiles(Path dataDirectory) {
         this.directory = dataDirectory.resolve("pg_wal/archive_status");
     }
 
     /** Returns whether PostgreSQL still wants the file archived. Blocks. */
-    boolean has(String name) {
+    public boolean has(String name) {
         return Files.exists(directory.resolve(name + SUFFIX));
     }
 
     /** Returns how many entries all listings together have sorted. */
-    long sorted() {
+    public long sorted() {
         return sorted.get();
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Lists the names. Blocks. */
-    List<String> names() throws IOException {
+    public List<String> names() throws IOException {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path entry : entries) {

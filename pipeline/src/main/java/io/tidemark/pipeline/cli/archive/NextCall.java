@@ -1,0 +1,100 @@
+package io.tidemark.pipeline.cli.archive;
+
+import io.tidemark.pipeline.archive.Origin;
+import io.tidemark.pipeline.archive.batch.Batch;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.daemon.BackgroundStart;
+import io.tidemark.pipeline.daemon.protocol.SocketPlace;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.GlobalOptions;
+import io.tidemark.pipeline.engine.console.Installation;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import reactor.core.publisher.Mono;
+
+/**
+ * Makes PostgreSQL's next call quick, after a command has done its work itself. It starts a daemon in the background. Where none
+ * can run, this call does the work of the next ones in a {@link Batch}. No failure here changes the command's answer.
+ */
+final class NextCall {
+    /** The launcher's process number, and its digest of the command. Only a launcher that reads receipts says this. */
+    private static final Pattern LAUNCHER_CALL = Pattern.compile("([0-9]{1,10}):([0-9a-f]{64})");
+
+    /** How long after its start a call may keep PostgreSQL waiting for the sake of a batch. */
+    private static final Duration LONGEST_BATCH = Duration.ofSeconds(10);
+
+    private final CommandContext context;
+    private final long startMillis;
+    private boolean expectsDaemon;
+
+    /** Make this when the command begins. */
+    NextCall(CommandContext context) {
+        this.context = context;
+        this.startMillis = context.files().now(TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the same answer or the same failure, after a daemon was started if the configuration allows it. */
+    <T> Mono<T> startDaemonAfter(Mono<T> answer) {
+        Mono<Void> start = Mono.<Void>fromRunnable(this::startDaemon)
+                .subscribeOn(context.files())
+                .onErrorComplete();
+        return answer.onErrorResume(failure -> start.then(Mono.error(failure))).flatMap(code -> start.thenReturn(code));
+    }
+
+    private void startDaemon() {
+        Installation installation = context.installation();
+        BackgroundStart daemon = new BackgroundStart(
+                new BackgroundStart.Program(
+                        installation.libraries().resolve("tidemark-client"), installation.launcher(), options(context)),
+                SocketPlace.allOfThisProcess(System.getenv()),
+                Path.of("/proc"),
+                context.clock(),
+                context.events());
+        daemon.start(context.configuration().daemon(), context.workingDirectory());
+        expectsDaemon = daemon.isOnItsWay();
+    }
+
+    /**
+     * Runs a batch, unless a daemon is starting. Blocks.
+     *
+     * @param deadline of the command. The batch ends within half of it
+     */
+    void batchUnlessDaemon(Origin origin, Duration deadline, Batch.Work work) {
+        Matcher said = LAUNCHER_CALL.matcher(System.getProperty("tidemark.launcher.call", ""));
+        if (expectsDaemon || !said.matches()) {
+            return;
+        }
+        GlobalOptions options = context.options();
+        Map<String, String> environment = System.getenv();
+        Batch.Call call = new Batch.Call(
+                Long.parseLong(said.group(1)),
+                said.group(2),
+                ConfigurationReader.file(options.config(), environment, context.workingDirectory()),
+                () -> ConfigurationReader.readFile(options.config(), environment, context.workingDirectory())
+                        .equals(context.effective().file()),
+                startMillis + Math.min(LONGEST_BATCH.toMillis(), deadline.toMillis() / 2));
+        Batch.run(origin, call, context.files(), context.events(), work);
+    }
+
+    /**
+     * Returns the options for the daemon. It works in another directory, so it gets the absolute path of the configuration
+     * file.
+     */
+    private static List<String> options(CommandContext context) {
+        GlobalOptions said = context.options();
+        Map<String, String> environment = System.getenv();
+        List<String> options = new ArrayList<>();
+        if (said.config() != null || environment.containsKey("TIDEMARK_CONFIG")) {
+            Path file = ConfigurationReader.file(said.config(), environment, context.workingDirectory());
+            options.addAll(List.of("--config", file.toString()));
+        }
+        said.set().forEach(setting -> options.addAll(List.of("--set", setting)));
+        return options;
+    }
+}
