@@ -32,7 +32,8 @@ class Recovery(Restore):
             wanted = self.SEGMENTS * self.inputs.wanted["segment_mib"] << 20
             while int(server.sql(f"SELECT pg_current_wal_lsn() - '{first}'")) < wanted:
                 server.pgbench("-n", "-c", "4", "-j", "1", "-T", "2", "-b", "tpcb-like", "-f", self.inputs.readings)
-            self.rows = self._rows()
+                # Counting sets hint bits, which writes WAL too.
+                self.rows = self._rows()
             server.archived()
         finally:
             backup.end()

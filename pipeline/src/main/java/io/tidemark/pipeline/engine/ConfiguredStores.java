@@ -156,7 +156,7 @@ final class ConfiguredStores implements Stores {
 
     /**
      * Adds retries, limits and counters to a store; one object for each repository and cluster. archive-push and archive-get
-     * add nothing to a directory without limits: they are started for each segment, and classes that are not loaded cost no
+     * add nothing to a directory without limits: they may be started for each segment, and classes that are not loaded cost no
      * time. Synchronized, since buckets are opened at the same time.
      */
     private synchronized ObjectStore flowing(

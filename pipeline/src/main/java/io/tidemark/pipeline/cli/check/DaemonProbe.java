@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import reactor.core.publisher.Mono;
 
 /**
- * Says whether PostgreSQL's commands are answered by a daemon, or start Java for each segment.
+ * Says whether PostgreSQL's commands are answered by a daemon, or start Java for each batch of segments.
  *
  * @param client the program that asks the daemon
  * @param status what {@code daemon status --json} prints; empty if this user has no daemon

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         header = "Serves archive-push and archive-get, and runs the schedules.",
         description =
                 "Keeps running, and answers archive-push and archive-get in milliseconds, for all clusters of this user."
-                        + " Without it each segment starts a process. Commands start one in the background by themselves; as a service"
+                        + " Without it each batch of segments starts Java. Commands start one in the background by themselves; as a service"
                         + " it is always there.",
         footer = {"tidemark daemon", "tidemark daemon status", "tidemark daemon stop"},
         subcommands = {DaemonStatusCommand.class, DaemonStopCommand.class})

@@ -57,7 +57,7 @@ public final class VerifyCommand implements Verb {
     @Option(
             names = "--deep",
             description =
-                    "Also compute the digest of every page and the SHA-256 of every object again. Several times slower.")
+                    "Also compute the digest of every page and the SHA-256 of every object again. This takes about twice as long.")
     boolean deep;
 
     @Option(names = "--shard", paramLabel = "I/N", description = "Only this one of N shares of the packs and the WAL.")

@@ -103,7 +103,7 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.OPEN,
-            "A local directory as the repository. It must exist, on a file system with hard links; `init` creates the cluster's own"
+            "A local directory as the repository. Its file system must have hard links; `init` creates the cluster's own"
                     + " directory in it.",
             "/var/lib/tidemark");
 
