@@ -124,6 +124,24 @@ final class BatchTest {
         assertThat(storedAs(backlog.get(4))).isEmpty();
     }
 
+    @Test
+    void earlierFileThatIsStillReady_isNoPartOfTheBatch() throws Exception {
+        PostgresServer server = serverWithBacklog(Cluster.of(environment));
+
+        try (Connection session = server.connect()) {
+            String first = backlog.get(0);
+            String ready = "pg_wal/archive_status/" + first + ".ready";
+            archiveWith(
+                    session,
+                    "test %f = " + first + " || { touch " + ready + " && " + countedArchiveCommand() + " && rm " + ready
+                            + "; }");
+            Cluster.archiveEverything(session);
+        }
+
+        assertThat(storedAs(backlog.get(1))).isNotEmpty();
+        assertThat(storedAs(backlog.get(0))).isEmpty();
+    }
+
     enum Change {
         NOTHING,
         CONFIGURATION,

@@ -87,9 +87,10 @@ public final class Batch {
                 origin.directory().resolve(stored), origin.directory().resolve("pg_wal/" + own))) {
             return;
         }
+        // Receipts for earlier files would never be used, and each call would store those files again.
         List<String> ready = new ReadyFiles(origin.directory())
                 .names().stream()
-                        .filter(name -> !name.equals(own))
+                        .filter(name -> ReadyFiles.ORDER.compare(name, own) > 0)
                         .limit(MOST_FILES)
                         .toList();
         takeAll(ready, List.of(), name -> {
