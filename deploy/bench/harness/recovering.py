@@ -27,6 +27,7 @@ class Recovery(Restore):
         backup = Backup(self.inputs, self.participants)
         server = self.inputs.server
         try:
+            backup.start()
             backup.take_all()
             first = server.sql("SELECT pg_current_wal_lsn()")
             wanted = self.SEGMENTS * self.inputs.wanted["segment_mib"] << 20

@@ -268,8 +268,8 @@ class Backup(Scenario):
             tool.prepare(self.inputs.server.sockets)
 
     def take_all(self) -> None:
-        """Starts the server, and gives each participant a full backup. From then on all of them archive the same WAL."""
-        self.start()
+        """Gives each participant a full backup of the started server. From then on all of them archive the same WAL: a daemon that
+        archives ahead would otherwise store a segment after one that only another participant has got."""
         self.inputs.server.archive_with("exit 0")
         for tool in self.participants:
             tool.reset()
@@ -384,10 +384,8 @@ class Restore(Scenario):
         try:
             backup.start()
             self.rows = self._rows()
-            for tool in self.participants:
-                backup.before(tool, 0)
-                command(["sh", "-c", tool.backup()], env=tool.environment, cwd=self.inputs.directory)
-                self.inputs.server.archived()
+            backup.take_all()
+            self.inputs.server.archived()
         finally:
             backup.end()
 

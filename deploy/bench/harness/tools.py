@@ -34,8 +34,9 @@ class Tool:
 
     def prepare(self, sockets):
         """An empty repository, of which reset() makes copies."""
-        shutil.rmtree(self.home, ignore_errors=True)
-        os.makedirs(self.repository, 0o700)
+        for directory in (self.home, self.repository):  # a bucket is a directory of the gateway
+            shutil.rmtree(directory, ignore_errors=True)
+            os.makedirs(directory, 0o700)
         self._configure(sockets)
         self._make_repository()
         shutil.copytree(self.repository, self.pristine, symlinks=True)
@@ -201,17 +202,6 @@ class TidemarkBucket(Tidemark):
         self.repository = os.path.join(gateway.data, self.bucket)
         self.endpoint = gateway.endpoint(delay)
 
-    def prepare(self, sockets):
-        shutil.rmtree(self.home, ignore_errors=True)
-        shutil.rmtree(self.repository, ignore_errors=True)
-        os.makedirs(self.home, 0o700)
-        os.mkdir(self.repository)  # that is a bucket
-        self._configure(sockets)
-        self._make_repository()
-
-    def reset(self):
-        self.prepare(self.sockets)
-
     def _place(self):
         for name, text in (("id", ACCESS), ("secret", SECRET)):
             with open(os.open(os.path.join(self.home, name), os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as file:
@@ -337,19 +327,6 @@ class PgBackRestBucket(PgBackRest):
         self.bucket = "bench-" + re.sub("[^a-z0-9]+", "-", name.lower())
         self.repository = os.path.join(gateway.data, self.bucket)
         self.endpoint = gateway.endpoint(delay)
-        self.sockets = None
-
-    def prepare(self, sockets):
-        self.sockets = sockets
-        shutil.rmtree(self.home, ignore_errors=True)
-        shutil.rmtree(self.repository, ignore_errors=True)
-        os.makedirs(self.home, 0o700)
-        os.mkdir(self.repository)
-        self._configure(sockets)
-        self._make_repository()
-
-    def reset(self):
-        self.prepare(self.sockets)
 
     def _place(self):
         return {

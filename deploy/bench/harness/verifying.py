@@ -14,6 +14,7 @@ class Verify(Scenario):
         backup = Backup(self.inputs, self.participants)
         server = self.inputs.server
         try:
+            backup.start()
             backup.take_all()
             server.sql("UPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid % 5 = 0")
             server.sql("SELECT pg_switch_wal()")
