@@ -25,7 +25,7 @@ final class ManualLinksTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern PAGE = Pattern.compile("(?<![\\w/])docs/[\\w/-]+\\.md");
-    private static final Pattern HEADLINE = Pattern.compile("\\*\\*[\\d.]+ m?s\\*\\*");
+    private static final Pattern HEADLINE = Pattern.compile("\\*\\*[0-9.]+( m?s)?\\*\\*");
 
     private static List<Path> files(String directory, String... endings) throws IOException {
         try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
