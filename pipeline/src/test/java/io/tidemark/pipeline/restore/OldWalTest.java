@@ -15,6 +15,8 @@ import io.tidemark.pipeline.restore.server.ServerSetting;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -87,6 +89,39 @@ final class OldWalTest {
         assertThat(data.resolve("pg_wal/archive_status/00000002.history.ready")).exists();
         assertThat(ProvidedWal.has(data, new WalFileName.History(Wal.timeline(2))))
                 .isTrue();
+    }
+
+    /** At a promotion, PostgreSQL recycles the later segments of the old timeline. One may get the name of its own position. */
+    @Test
+    void segmentOfTheOldTimeline_thatWasRecycledToItsOwnPosition_isNotTakenForWal() throws IOException {
+        promoteAndCommit(TWO.plusSeconds(7200));
+        byte[] written = Files.readAllBytes(data.resolve("pg_wal/000000020000000000000002"));
+        Files.write(data.resolve("pg_wal/000000020000000000000004"), withOldPages(written.clone(), 4, 0));
+
+        Running.run(plan(request()));
+
+        assertThat(data.resolve("pg_wal/000000020000000000000002")).hasBinaryContent(written);
+        assertThat(data.resolve("pg_wal/000000020000000000000004")).doesNotExist();
+    }
+
+    @Test
+    void pagesOfTheOldTimeline_afterTheEndOfTheWal_areNoDamage() throws IOException {
+        promoteAndCommit(TWO.plusSeconds(7200));
+        Path last = data.resolve("pg_wal/000000020000000000000002");
+        Files.write(last, withOldPages(Files.readAllBytes(last), 2, 1));
+
+        Running.run(plan(request()));
+
+        assertThat(last).exists();
+    }
+
+    /** Gives each page from this one on the header that it had in the segment of this number on timeline 1. */
+    private static byte[] withOldPages(byte[] segment, long number, int firstPage) {
+        ByteBuffer bytes = ByteBuffer.wrap(segment).order(ByteOrder.LITTLE_ENDIAN);
+        for (int at = firstPage * 8192; at < segment.length; at += 8192) {
+            bytes.putShort(at, bytes.getShort(0)).putInt(at + 4, 1).putLong(at + 8, number * segment.length + at);
+        }
+        return segment;
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.wal.WalCipher;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.restore.tde.ReplayedSegment;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import io.tidemark.pipeline.stage.FileSource;
@@ -47,6 +48,7 @@ final class WalFiles {
     /** Source: PostgreSQL 17, XLogLongPageHeaderData (xlog_internal.h). */
     static final int LONG_HEADER_BYTES = 40;
 
+    private static final int TIMELINE = 4;
     private static final int ADDRESS = 8;
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -145,13 +147,36 @@ final class WalFiles {
     /** Returns whether the page at an offset was written as a part of the segment that the file is named after. */
     boolean isOwnPage(Path file, long offset) throws IOException {
         return header(file, offset).getLong(ADDRESS)
-                == segmentIn(file).start(size).value() + offset;
+                        == segmentIn(file).start(size).value() + offset
+                && !isLeftByOlderTimeline(file, offset);
+    }
+
+    /**
+     * At a promotion, PostgreSQL recycles the later segments of older timelines, and one may get the name of its own position. Its
+     * pages then have the right address, and the number of a timeline that had ended before them. Source: PostgreSQL 17, {@code
+     * RemoveNonParentXlogFiles}. If pg_tde has encrypted such a page, {@link UnwrittenPages} recognizes it.
+     */
+    boolean isLeftByOlderTimeline(Path file, long offset) throws IOException {
+        WalSegmentName segment = segmentIn(file);
+        Lsn position = segment.start(size).plus(offset);
+        ByteBuffer header = found(file, offset);
+        long timeline = Integer.toUnsignedLong(header.getInt(TIMELINE));
+        if (header.getLong(ADDRESS) != position.value()
+                || timeline == 0
+                || timeline >= segment.timeline().number()) {
+            return false;
+        }
+        // The first segment of a timeline begins with real pages of its parent.
+        StoredHistory begun = WalSurvey.history(
+                segment.timeline(), file.resolveSibling(new WalFileName.History(segment.timeline()).toString()));
+        return begun != null && begun.history().ownerOf(position).equals(segment.timeline());
     }
 
     /** Returns whether the page at an offset has only zeros, or content from before the file was recycled. */
     boolean isUnwritten(Path file, long offset) throws IOException {
         try (UnwrittenPages pages = new UnwrittenPages(keysOf(file).ranges(), size)) {
-            return pages.isUnwritten(segmentIn(file), offset, found(file, offset));
+            return isLeftByOlderTimeline(file, offset)
+                    || pages.isUnwritten(segmentIn(file), offset, found(file, offset));
         }
     }
 

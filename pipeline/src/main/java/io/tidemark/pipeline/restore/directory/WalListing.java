@@ -111,7 +111,7 @@ final class WalListing {
             written.put(name, file);
         } else if (reader.isOwnPage(file, cluster.walBlockSize())) {
             unreadable.put(name, file);
-        } else {
+        } else if (!reader.isLeftByOlderTimeline(file, 0)) {
             others.put(file, new Other(name, found));
         }
     }

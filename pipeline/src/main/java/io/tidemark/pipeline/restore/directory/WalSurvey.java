@@ -234,7 +234,7 @@ public final class WalSurvey {
     }
 
     /** Returns null for a damaged file. The server writes the file when the timeline begins. */
-    private static @Nullable StoredHistory history(TimelineId timeline, Path file) throws IOException {
+    static @Nullable StoredHistory history(TimelineId timeline, Path file) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) > TimelineHistory.MAX_BYTES) {
             return null;
         }
