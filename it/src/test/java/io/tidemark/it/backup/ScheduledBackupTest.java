@@ -133,7 +133,7 @@ final class ScheduledBackupTest {
     private JsonObject schedule() {
         Programs.Outcome asked = cluster.product().run("daemon", "status", "--json");
         // The question may reach a daemon that is just ending.
-        if (asked.errors().contains("does not answer")) {
+        if (asked.errors().contains("does not answer") || asked.errors().contains("the daemon ends")) {
             return null;
         }
         assertThat(asked.exit()).as(asked.said()).isZero();
