@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Where no daemon may run, one call of archive-push or archive-get does the work of the next ones too. */
-@ExtendWith(TestEnvironment.Provided.class)
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class BatchTest {
     private static final int BACKLOG = 12;
     private static final String RECEIPTS = "pg_wal/tidemark-batch";
@@ -35,14 +38,20 @@ final class BatchTest {
     private final TestEnvironment environment;
     private final Ledger ledger = new Ledger(38);
     private final List<String> backlog = new ArrayList<>();
+    private String endOfBacklog = "";
     private @Nullable Cluster made;
+    private @Nullable Path mounted;
 
     BatchTest(TestEnvironment environment) {
         this.environment = environment;
     }
 
     @AfterEach
-    void cleanUp() {
+    void cleanUp() throws IOException {
+        if (mounted != null) {
+            // A server may still use it.
+            assertThat(Mounts.succeeds("umount", "--lazy", mounted.toString())).isTrue();
+        }
         if (made != null) {
             made.close();
         }
@@ -56,13 +65,78 @@ final class BatchTest {
         assertThat(server.dataDirectory().resolve(RECEIPTS)).doesNotExist();
 
         PostgresServer restored = restoredWith("");
-        restored.start();
-        try (Connection session = restored.connect()) {
-            Cluster.awaitPromotion(session);
-            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
-        }
+        assertRecoversAllRows(restored);
         assertThat(javaStartsFor("archive-get")).hasSizeLessThanOrEqualTo(BACKLOG / 2);
         assertThat(restored.dataDirectory().resolve(RECEIPTS)).doesNotExist();
+    }
+
+    @Test
+    void standbyOnABucket_fetchesInBatches_andHasAllRowsAfterItsPromotion(S3Servers buckets) throws Exception {
+        release(serverWithBacklog(
+                Cluster.of(environment).inBucket("local", buckets.s3proxy().http())));
+        assertThat(javaStartsFor("archive-push")).hasSizeBetween(1, BACKLOG / 2);
+
+        PostgresServer standby = restoredWith("", "--standby");
+        standby.start();
+        try (Connection session = standby.connect()) {
+            Cluster.await(
+                    session, "SELECT pg_last_wal_replay_lsn() >= '" + endOfBacklog + "'", "the backlog is replayed");
+            assertThat(javaStartsFor("archive-get")).hasSizeLessThanOrEqualTo(BACKLOG / 2);
+            Cluster.promote(session);
+            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+        }
+    }
+
+    @Test
+    void repositoryThatFillsInsideABatch_failsTheCallOfThatSegment_andTakesItLater() throws Exception {
+        made = Cluster.of(environment);
+        Path disk = mountDisk(made.repository("local"), 256 << 20);
+        PostgresServer server = serverWithBacklog(made);
+        try (Connection session = server.connect()) {
+            String large = Cluster.text(session, "SELECT pg_walfile_name(pg_create_restore_point('large'))");
+            Cluster.text(
+                    session,
+                    "SELECT pg_logical_emit_message(false, 'large', string_agg(sha256(int4send(n)), ''))"
+                            + " FROM generate_series(1, 30000) n");
+            FileStore store = Files.getFileStore(disk);
+            Mounts.resize(disk, store.getTotalSpace() - store.getUsableSpace() + (768 << 10));
+
+            Files.delete(hold());
+            awaitFailureAt(session, large);
+            assertThat(javaStartsFor("archive-push")).hasSizeBetween(1, BACKLOG / 2);
+            assertThat(storedAs(large)).isEmpty();
+
+            Mounts.resize(disk, 256 << 20);
+            ledger.write(session, BACKLOG + 1);
+            Cluster.archiveEverything(session);
+        }
+
+        assertRecoversAllRows(restoredWith(""));
+    }
+
+    @Test
+    void receiptsThatFindNoSpace_doNotStopArchiving() throws Exception {
+        PostgresServer server = serverWithBacklog(Cluster.of(environment));
+        Path disk = mountDisk(server.dataDirectory().resolve(RECEIPTS), 4096);
+        // The launcher removes what is older than the server's start, so this file stays.
+        Files.write(disk.resolve("ballast"), new byte[4096]);
+
+        release(server);
+
+        assertThat(javaStartsFor("archive-push")).containsAll(backlog);
+        assertRecoversAllRows(restoredWith(""));
+    }
+
+    @Test
+    void diskThatFillsWhileABatchIsFetched_shortensTheBatch() throws Exception {
+        release(serverWithBacklog(Cluster.of(environment)));
+        PostgresServer restored = restoredWith("");
+        // It has room for two and a half segments.
+        mountDisk(restored.dataDirectory().resolve(RECEIPTS), 5 << 19);
+
+        assertRecoversAllRows(restored);
+
+        assertThat(javaStartsFor("archive-get")).hasSizeBetween(BACKLOG / 3 - 1, BACKLOG / 2);
     }
 
     @Test
@@ -228,7 +302,7 @@ final class BatchTest {
             for (int commit = 1; commit <= BACKLOG; commit++) {
                 ledger.write(session, commit);
                 backlog.add(Cluster.text(session, "SELECT pg_walfile_name(pg_create_restore_point('in-the-backlog'))"));
-                Cluster.text(session, "SELECT pg_switch_wal()");
+                endOfBacklog = Cluster.text(session, "SELECT pg_switch_wal()");
             }
         }
         Files.delete(javaStarts());
@@ -240,6 +314,19 @@ final class BatchTest {
         try (Connection session = server.connect()) {
             Cluster.archiveEverything(session);
         }
+    }
+
+    private void assertRecoversAllRows(PostgresServer restored) throws SQLException {
+        restored.start();
+        try (Connection session = restored.connect()) {
+            Cluster.awaitPromotion(session);
+            assertThat(Ledger.read(session)).isEqualTo(ledger.last().state());
+        }
+    }
+
+    private Path mountDisk(Path directory, long bytes) throws IOException {
+        mounted = Mounts.disk(Files.createDirectories(directory), bytes);
+        return directory;
     }
 
     private static void archiveWith(Connection session, String command) throws SQLException {
@@ -258,8 +345,8 @@ final class BatchTest {
     }
 
     /** @param before shell commands that run before each call of archive-get */
-    private PostgresServer restoredWith(String before) throws IOException {
-        PostgresServer restored = cluster().restore("restored");
+    private PostgresServer restoredWith(String before, String... options) throws IOException {
+        PostgresServer restored = cluster().restore("restored", options);
         Path settings = restored.dataDirectory().resolve("postgresql.auto.conf");
         String written = Files.readString(settings);
         assertThat(written).contains("restore_command = '");

@@ -1,5 +1,8 @@
 package io.tidemark.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.tidemark.pipeline.host.MountedDirectories;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -23,6 +26,27 @@ public final class Mounts {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(command[0] + " was interrupted");
         }
+    }
+
+    /** Mounts an empty file system of this size on a directory, and returns the directory. Skips the test if that is not allowed. */
+    public static Path disk(Path directory, long bytes) throws IOException {
+        assumeTrue(
+                succeeds(
+                        "mount",
+                        "-t",
+                        "tmpfs",
+                        "-o",
+                        "size=" + bytes + ",mode=777",
+                        "tidemark-test",
+                        directory.toString()),
+                "needs: mount, for which this is not root");
+        return directory;
+    }
+
+    /** Changes the size of a {@link #disk}. */
+    public static void resize(Path disk, long bytes) throws IOException {
+        assertThat(succeeds("mount", "-o", "remount,size=" + bytes, disk.toString()))
+                .isTrue();
     }
 
     /** Returns the mount points in a directory and its subdirectories. */

@@ -1,7 +1,6 @@
 package io.tidemark.it.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
@@ -36,11 +35,7 @@ final class FullDiskTest {
     void fullRepository_refusesSegmentAndBackup_andAcceptsThemLater()
             throws IOException, InterruptedException, SQLException {
         try (Cluster cluster = Cluster.of(environment)) {
-            Path disk = cluster.repository("local");
-            assumeTrue(
-                    Mounts.succeeds(
-                            "mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", disk.toString()),
-                    "needs: mount, for which this is not root");
+            Path disk = Mounts.disk(cluster.repository("local"), 512 << 10);
             try {
                 refusedThenTaken(cluster, disk);
             } finally {
@@ -68,8 +63,7 @@ final class FullDiskTest {
                 .noneMatch(name -> name.equals(segment) || name.equals("manifest"))
                 .noneMatch(name -> name.matches("[0-9a-f]{32}"));
 
-        assertThat(Mounts.succeeds("mount", "-o", "remount,size=256m", disk.toString()))
-                .isTrue();
+        Mounts.resize(disk, 256 << 20);
 
         Programs.Outcome pushed = product.run("archive-push", "pg_wal/" + segment);
         Programs.Outcome fetched = product.run("archive-get", segment, "pg_wal/RECOVERYXLOG");
@@ -83,10 +77,7 @@ final class FullDiskTest {
 
     private static void toldOfAFullWalDirectory(Cluster cluster, Product product, String segment)
             throws IOException, InterruptedException {
-        Path small = cluster.newDirectory("small");
-        assertThat(Mounts.succeeds(
-                        "mount", "-t", "tmpfs", "-o", "size=512k,mode=777", "tidemark-test", small.toString()))
-                .isTrue();
+        Path small = Mounts.disk(cluster.newDirectory("small"), 512 << 10);
         try {
             Programs.Outcome full = product.run(
                     "archive-get", segment, small.resolve("RECOVERYXLOG").toString());
