@@ -105,7 +105,14 @@ case $verb in
     # The daemon and the receiver run all the time, so they use little memory: they reuse their buffers, and give back unused heap.
     # Netty would make two pools of buffers for each processor, and each takes 4 MiB at least.
     daemon | receive) options="$options -Dio.netty.allocator.numHeapArenas=2 -Dio.netty.allocator.numDirectArenas=4 -Xms16m $heap -XX:MaxNewSize=24m -Dio.netty.allocator.type=pooled -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps" ;;
-    *) options="$options -XX:MaxRAMPercentage=25" ;;
+    # Java sizes its heap by the host's memory, and would fill it with garbage. A heap that the user has sized is left alone.
+    *)
+        options="$options -XX:MaxRAMPercentage=25"
+        case ${TIDEMARK_JAVA_OPTS:-} in
+            *-Xm[nsx]* | *HeapSize* | *NewSize*) ;;
+            *) options="$options -XX:MaxNewSize=40m -Dtidemark.launcher.watch-heap=true" ;;
+        esac
+        ;;
 esac
 # By default the C library keeps the memory that the compression library has released, separately for each thread.
 [ "$verb" != daemon ] && [ "$verb" != receive ] || export MALLOC_ARENA_MAX=2

@@ -125,11 +125,12 @@ public final class Main {
 
     /**
      * Waits for the answer until the deadline. The deadline is looked up once a second, since it is known only when the command
-     * has read the configuration.
+     * has read the configuration. The heap is watched meanwhile.
      */
     private ExitCode within(CompletableFuture<ExitCode> answer, CommandContext context)
             throws InterruptedException, ExecutionException, TimeoutException {
         long start = System.nanoTime();
+        Runnable heapWatch = HeapWatch.ofThisProcess();
         while (true) {
             Duration left = Wiring.deadline(context, contract).minusNanos(System.nanoTime() - start);
             if (left.isNegative() || left.isZero()) {
@@ -138,7 +139,7 @@ public final class Main {
             try {
                 return answer.get(Math.min(left.toMillis() + 1, LOOK_EVERY_MILLIS), TimeUnit.MILLISECONDS);
             } catch (TimeoutException notYet) {
-                continue;
+                heapWatch.run();
             }
         }
     }

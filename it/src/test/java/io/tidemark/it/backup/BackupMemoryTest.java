@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class BackupMemoryTest {
     private static final long SEED = 20_261_127;
     private static final String HEAP = "-Xmx128m";
+    private static final Pattern USED_BEFORE = Pattern.compile("([0-9]+)M->");
     private static final Duration LIMIT = Duration.ofMinutes(Effort.scaled(5, 60));
     private static final int MEBIBYTES = Effort.scaled(300, 5000);
     private static final int FILE_MEBIBYTES = 50;
@@ -71,10 +73,33 @@ final class BackupMemoryTest {
         }
     }
 
+    @Test
+    void backupOnAHostWithMuchMemory_usesNoMoreOfTheHeap() throws IOException {
+        try (Cluster cluster = Cluster.of(environment).withOwnProcesses()) {
+            cluster.initRepositories();
+            Path data = cluster.newServer(Map.of()).dataDirectory();
+            relations(data.resolve("base/5"));
+            Path log = cluster.newDirectory("collections").resolve("log");
+
+            Programs.Outcome backup = withJavaOptions(
+                    "-XX:MaxRAM=128g -Xlog:gc:file=" + log, cluster, "backup", "--from-directory", data.toString());
+
+            assertThat(backup.exit()).as(backup.said()).isZero();
+            assertThat(USED_BEFORE.matcher(Files.readString(log)).results().map(used -> Integer.valueOf(used.group(1))))
+                    .as("MiB in use before each collection")
+                    .isNotEmpty()
+                    .allMatch(mebibytes -> mebibytes < 200);
+        }
+    }
+
     private Programs.Outcome inLittleMemory(Cluster cluster, String verb, String... arguments) {
+        return withJavaOptions(HEAP, cluster, verb, arguments);
+    }
+
+    private Programs.Outcome withJavaOptions(String options, Cluster cluster, String verb, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 "/usr/bin/env",
-                "TIDEMARK_JAVA_OPTS=" + HEAP,
+                "TIDEMARK_JAVA_OPTS=" + options,
                 cluster.product().launcher().toString(),
                 verb,
                 "--config",
