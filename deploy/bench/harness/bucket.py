@@ -1,4 +1,6 @@
-"""A bucket for the benchmark: versitygw on a directory, behind a relay that can delay each request by a fixed time."""
+"""A bucket for the benchmark: versitygw on a directory, behind a relay that can delay each request and limit each connection."""
+
+from __future__ import annotations
 
 import encodings.idna  # noqa: F401 sockets load this codec by name; that fails later if the user "nobody" cannot read Python's files
 import os
@@ -11,20 +13,33 @@ import time
 
 ACCESS = "bench"
 SECRET = "a-secret-of-the-benchmark"
+CATCH_UP = 0.01  # seconds
 
 
 class Relay:
-    """Passes bytes on. The first bytes of each request wait `delay` seconds, and so does a body that follows "100 Continue"."""
+    """Passes bytes on. The first bytes of each request wait `delay` seconds, and so does a body that follows "100 Continue".
+    With a `rate`, each connection passes at most that many bytes in a second."""
 
-    def __init__(self, to, delay):
+    def __init__(self, to: int, delay: float, rate: int | None = None):
         self.to = to
         self.delay = delay
+        self.rate = rate
+        self._lock = threading.Lock()
+        self._limited = 0
+        self._most_limited = 0
         self._listener = socket.create_server(("127.0.0.1", 0), backlog=512)
         self.port = self._listener.getsockname()[1]
+        self.endpoint = f"http://127.0.0.1:{self.port}"
         threading.Thread(target=self._accept, daemon=True).start()
 
     def close(self):
         self._listener.close()
+
+    def take_most_busy(self) -> int:
+        """Returns the most connections that the rate has held back at the same time, since the last call."""
+        with self._lock:
+            most, self._most_limited = self._most_limited, 0
+        return most
 
     def _accept(self):
         while True:
@@ -53,13 +68,30 @@ class Relay:
 
         self._pass(client, server, hold)
 
-    @staticmethod
-    def _pass(source, sink, before):
+    def _limit(self, free_at: float, count: int) -> float:
+        """Waits until a connection that is free at this time has carried these bytes. Returns when it is free again."""
+        if not self.rate:
+            return free_at
+        # A connection may catch up on a sleep that took too long, but it saves nothing while it is idle.
+        free_at = max(free_at, time.monotonic() - CATCH_UP) + count / self.rate
+        wait = free_at - time.monotonic()
+        if wait > 0:
+            with self._lock:
+                self._limited += 1
+                self._most_limited = max(self._most_limited, self._limited)
+            time.sleep(wait)
+            with self._lock:
+                self._limited -= 1
+        return free_at
+
+    def _pass(self, source, sink, before):
+        free_at = 0.0
         buffer = bytearray(1 << 18)
         view = memoryview(buffer)
         try:
             while count := source.recv_into(buffer):
                 before()
+                free_at = self._limit(free_at, count)
                 sink.sendall(view[:count])
             sink.shutdown(socket.SHUT_WR)
         except OSError:
@@ -97,10 +129,10 @@ class Gateway:
                     raise SystemExit(f"bench: {self.program} does not answer; see {self.directory}/log") from None
                 time.sleep(0.05)
 
-    def endpoint(self, delay):
-        relay = Relay(self.port, delay)
+    def relay(self, delay: float, rate: int | None = None) -> Relay:
+        relay = Relay(self.port, delay, rate)
         self.relays.append(relay)
-        return f"http://127.0.0.1:{relay.port}"
+        return relay
 
     def close(self):
         for relay in self.relays:

@@ -38,6 +38,10 @@ def table(lines, scenario, unit):
     heads = ["", f"wall, {unit[0]}", f"CPU, {unit[0]}"]
     heads += [f"CPU of the server, {unit[0]}"] if served else []
     heads += ["wall ÷ Tidemark's", "CPU ÷ Tidemark's", "largest process, MiB", "all processes, MiB", "stored, MiB"]
+    if any("connections" in line for line in of_scenario):
+        heads.append("most connections")
+        for name, row in zip(names, rows):
+            row.append(str(max(line.get("connections", 0) for line in of_scenario if line["participant"] == name) or ""))
     text = ["| " + " | ".join(heads) + " |", "|" + "---|" * len(heads)]
     text += ["| " + " | ".join(row) + " |" for row in rows]
     return "\n".join(text)

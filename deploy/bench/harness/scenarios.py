@@ -65,6 +65,8 @@ class Scenario:
         self.before(tool, index)
         os.sync()
         server_before = self.inputs.server.cpu() if self.served else 0
+        if tool.relay:
+            tool.relay.take_most_busy()
         watch = MemoryWatch() if kind == "memory" else None
         commands = self.commands(tool, index)
         at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -82,6 +84,8 @@ class Scenario:
             line["server_cpu"] = self.inputs.server.cpu() - server_before
         if watch:
             line.update(memory_sum=watch.sum, memory_largest=watch.largest)
+        if tool.relay and tool.relay.rate:
+            line["connections"] = tool.relay.take_most_busy()
         self.check(tool, index)
         line.update(self.extra(tool))
         print(f"bench: {self.name} {kind} {number + 1} {tool.name}: wall {taken.wall:.3f} s, CPU {taken.cpu + service_cpu:.3f} s", flush=True)

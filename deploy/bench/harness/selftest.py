@@ -4,11 +4,13 @@ import contextlib
 import io
 import json
 import os
+import socket
 import sys
 import tempfile
 import threading
 import unittest
 
+from harness.bucket import Relay
 from harness.figures import Figure, alternated, paired_ratio
 from harness.measure import MemoryWatch, RunFailed, run, tree_cpu
 from harness.report import table
@@ -121,10 +123,22 @@ class Runs(unittest.TestCase):
         self.assertEqual(json.loads(json.dumps(self.run_commands("true").codes)), [0])
 
 
+class Relays(unittest.TestCase):
+    def test_a_limited_connection_is_counted_and_passes_every_byte(self):
+        sent = os.urandom(1 << 20)
+        with socket.create_server(("127.0.0.1", 0)) as store:
+            relay = Relay(store.getsockname()[1], 0, 1 << 20)
+            self.addCleanup(relay.close)
+            with socket.create_connection(("127.0.0.1", relay.port)) as client, store.accept()[0] as served:
+                threading.Thread(target=client.sendall, args=(sent,), daemon=True).start()
+                self.assertEqual(served.recv(len(sent), socket.MSG_WAITALL), sent)
+        self.assertEqual([relay.take_most_busy(), relay.take_most_busy()], [1, 0])
+
+
 def run_all():
     """Runs the tests. Returns 0 if all pass."""
     suite = unittest.TestSuite()
-    for case in (Figures, Runs):
+    for case in (Figures, Runs, Relays):
         suite.addTests(unittest.defaultTestLoader.loadTestsFromTestCase(case))
     said = io.StringIO()
     with contextlib.redirect_stderr(said):

@@ -1,5 +1,7 @@
 """What is measured: Tidemark, and pgBackRest beside it. Each with a repository and a configuration of its own."""
 
+from __future__ import annotations
+
 import base64
 import os
 import re
@@ -8,7 +10,7 @@ import shutil
 import subprocess
 import time
 
-from harness.bucket import ACCESS, SECRET
+from harness.bucket import ACCESS, SECRET, Relay
 from harness.measure import descendants, tree_cpu
 from harness.server import PORT, USER, command
 
@@ -55,6 +57,7 @@ class Tool:
         )
 
     works_ahead = False
+    relay: Relay | None = None
 
     def start_service(self):
         """Starts what stays beside the commands, if anything does."""
@@ -194,13 +197,13 @@ class TidemarkDaemon(Tidemark):
 
 
 class TidemarkBucket(Tidemark):
-    """With its repository in a bucket, which answers `delay` seconds later than it could."""
+    """With its repository in a bucket, which answers `delay` seconds later than it could, and gives a connection `rate` bytes a second."""
 
-    def __init__(self, name, home, program, data, environment, gateway, delay):
+    def __init__(self, name, home, program, data, environment, gateway, delay, rate=None):
         super().__init__(name, home, program, data, environment)
         self.bucket = "bench-" + re.sub("[^a-z0-9]+", "-", name.lower())
         self.repository = os.path.join(gateway.data, self.bucket)
-        self.endpoint = gateway.endpoint(delay)
+        self.relay = gateway.relay(delay, rate)
 
     def _place(self):
         for name, text in (("id", ACCESS), ("secret", SECRET)):
@@ -211,7 +214,7 @@ class TidemarkBucket(Tidemark):
             "    s3:",
             f"      bucket: {self.bucket}",
             "      region: us-east-1",
-            f'      endpoint: "{self.endpoint}"',
+            f'      endpoint: "{self.relay.endpoint}"',
             f'      access-key: "file:{self.home}/id"',
             f'      secret-key: "file:{self.home}/secret"',
         ]
@@ -320,20 +323,20 @@ class PgBackRest(Tool):
 
 
 class PgBackRestBucket(PgBackRest):
-    """With its repository in a bucket, which answers `delay` seconds later than it could. Needs a pgBackRest that speaks plain HTTP."""
+    """With its repository in a bucket, as TidemarkBucket. Needs a pgBackRest that speaks plain HTTP."""
 
-    def __init__(self, name, home, program, data, environment, processes, gateway, delay):
+    def __init__(self, name, home, program, data, environment, processes, gateway, delay, rate=None):
         super().__init__(name, home, program, data, environment, processes)
         self.bucket = "bench-" + re.sub("[^a-z0-9]+", "-", name.lower())
         self.repository = os.path.join(gateway.data, self.bucket)
-        self.endpoint = gateway.endpoint(delay)
+        self.relay = gateway.relay(delay, rate)
 
     def _place(self):
         return {
             "repo1-type": "s3",
             "repo1-path": "/bench",
             "repo1-s3-bucket": self.bucket,
-            "repo1-s3-endpoint": self.endpoint,
+            "repo1-s3-endpoint": self.relay.endpoint,
             "repo1-s3-region": "us-east-1",
             "repo1-s3-uri-style": "path",
             "repo1-s3-key": ACCESS,
