@@ -27,7 +27,10 @@ final class ShortOutputTest {
         cluster = new RecordedCluster(directory);
         // The recording grows older, and its backups with it.
         cluster.set("cluster.prod.backup.max-age=3650d");
+        // Backups are listed by label, and labels of the same second are in random order.
+        cluster.later(Duration.ofSeconds(-1));
         cluster.at("before").backup();
+        cluster.later(Duration.ZERO);
     }
 
     @Test

@@ -93,10 +93,14 @@ final class FetchedAheadTest {
     void cancelledLookAhead_leavesNothingInMemory() throws IOException {
         stored(SEGMENT);
         for (int micros = 0; micros < 12_000; micros += 2000) {
-            StepVerifier.create(bench.fetcher().ahead(request(SEGMENT)).doOnNext(HeldSegment::close))
-                    .thenAwait(Duration.ofNanos(micros * 1000L))
-                    .thenCancel()
-                    .verify();
+            // The segment may arrive before the cancellation.
+            bench.fetcher()
+                    .ahead(request(SEGMENT))
+                    .doOnNext(HeldSegment::close)
+                    .take(Duration.ofNanos(micros * 1000L))
+                    .then()
+                    .as(StepVerifier::create)
+                    .verifyComplete();
         }
     }
 
