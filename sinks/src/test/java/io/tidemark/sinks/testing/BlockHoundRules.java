@@ -34,6 +34,8 @@ public final class BlockHoundRules implements BlockHoundIntegration {
                 // tasks.
                 .allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor", "execute")
                 .allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor", "getTask")
+                // A pool that shuts down holds each thread's lock for a moment. If BlockHound throws, a task is lost.
+                .allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor$Worker", "lock")
                 // Netty ends TLS on the event loop, where Java waits for its own handshake task. If BlockHound throws
                 // inside,
                 // the lock stays closed forever.
