@@ -95,7 +95,12 @@ public final class Repositories {
 
     /** Opens the cluster's repository {@code local} and does the work. */
     public static void opened(Cluster cluster, Work work) throws IOException {
-        Path root = cluster.repository("local").resolve("prod");
+        opened(cluster, "local", work);
+    }
+
+    /** Opens a repository of the cluster that is in a directory, and does the work. */
+    public static void opened(Cluster cluster, String repository, Work work) throws IOException {
+        Path root = cluster.repository(repository).resolve("prod");
         LocalDirectoryStore store = LocalDirectoryStore.open(root, Schedulers.boundedElastic(), new SecureRandom());
         RepositoryMarker marker =
                 RepositoryMarker.parse(ByteBuffer.wrap(Files.readAllBytes(root.resolve("tidemark.json"))));

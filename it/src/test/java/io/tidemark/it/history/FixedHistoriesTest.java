@@ -46,6 +46,24 @@ final class FixedHistoriesTest {
     }
 
     @Test
+    void fullSegments_intoTwoRepositoriesAtOnce_haveAllTheirCommitsInTheMetadata() throws Exception {
+        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
+        Layout layout =
+                new Layout(Layout.Wal.PLAIN, false, false, List.of("first", "second"), false, true, 16, encrypted);
+        histories.run(2, layout, history -> {
+            for (int i = 0; i < 20; i++) {
+                Cluster.execute(
+                        history.production().session(),
+                        "SELECT count(pg_logical_emit_message(true, 'filler', 'x')) FROM generate_series(1, 20000)");
+                Writes.transaction(history, 5);
+            }
+            history.archiveEverything();
+
+            SegmentMetadata.requireComplete(history, "second");
+        });
+    }
+
+    @Test
     void promotedWhileArchivingFails_thenCrashed_hasEveryCommit_andArchivesThem() throws Exception {
         histories.run(1, layout(Layout.Wal.PLAIN), history -> {
             history.production().outage(Production.Outage.ARCHIVING);

@@ -61,6 +61,7 @@ final class History {
         archiveEverything();
         Backups.requireHolds(this);
         Rot.verify(this);
+        SegmentMetadata.requireComplete(this, "first");
         new Restores(this).copy(Target.latest(this));
     }
 

@@ -81,26 +81,25 @@ final class SegmentBody {
 
     /** @param plaintext of the whole segment, given; subscribed to once for each attempt to store it */
     SealedBody of(Segment segment, TimelineHistory history, Supplier<Flux<ByteBuf>> plaintext) {
-        AtomicReference<SegmentReport> report = new AtomicReference<>();
-        AtomicReference<LogInspector> inspector = new AtomicReference<>();
         AtomicBoolean told = new AtomicBoolean();
-        return SealedBody.ofFile(
-                () -> {
-                    LogInspector attempt = new LogInspector();
-                    inspector.set(attempt);
-                    return checked(plaintext.get(), check(segment, history, attempt), report);
-                },
-                digest -> {
-                    SegmentReport found = report.get();
-                    if (found == null) {
-                        throw new IllegalStateException("metadata of a segment that was not read");
-                    }
-                    if (!told.getAndSet(true)) {
-                        tell(segment, found);
-                    }
-                    return inspected(facts(digest, segment, found), segment, found, inspector.get());
-                },
-                compress);
+        return SealedBody.ofAttempts(() -> attempt(segment, history, plaintext.get(), told), compress);
+    }
+
+    /** @param told whether an attempt has reported already what is unusual about the segment */
+    private SealedBody.Attempt attempt(
+            Segment segment, TimelineHistory history, Flux<ByteBuf> plaintext, AtomicBoolean told) {
+        AtomicReference<SegmentReport> report = new AtomicReference<>();
+        LogInspector inspector = new LogInspector();
+        return new SealedBody.Attempt(checked(plaintext, check(segment, history, inspector), report), digest -> {
+            SegmentReport found = report.get();
+            if (found == null) {
+                throw new IllegalStateException("metadata of a segment that was not read");
+            }
+            if (!told.getAndSet(true)) {
+                tell(segment, found);
+            }
+            return inspected(facts(digest, segment, found), segment, found, inspector);
+        });
     }
 
     private void tell(Segment segment, SegmentReport found) {
@@ -173,8 +172,8 @@ final class SegmentBody {
      * Adds what the inspection of the records has found. For a newer server nothing is added, since its records may mean
      * something else.
      */
-    private Facts inspected(Facts facts, Segment segment, SegmentReport found, @Nullable LogInspector inspector) {
-        if (found.isOfNewerServer() || inspector == null) {
+    private Facts inspected(Facts facts, Segment segment, SegmentReport found, LogInspector inspector) {
+        if (found.isOfNewerServer()) {
             return facts.with("inspected", 0);
         }
         Facts all = LogFactsField.into(facts, inspector.facts(found.badRecords()));

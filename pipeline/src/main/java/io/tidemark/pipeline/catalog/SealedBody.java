@@ -17,14 +17,13 @@ import reactor.core.publisher.Mono;
 
 /**
  * The content of a sealed object that is to be written: Zstandard frames, facts and a footer (docs/FORMAT.md). It can be
- * written several times. Each attempt reads the source again, which must return the same file each time.
+ * written several times, also to several repositories at once. Each attempt reads the source again, which must return the same file each time.
  */
 public final class SealedBody {
     /** A placeholder for frames that the caller made: the caller also knows their facts. */
     private static final ContentDigest NOT_ASKED = new ContentDigest("0".repeat(64), 0);
 
-    private final Supplier<Flux<ByteBuf>> source;
-    private final Function<ContentDigest, Facts> factsOf;
+    private final Supplier<Attempt> attempts;
     // null if the source gives frames already
     private final @Nullable Compress compress;
     /** The end of the body is written only after this has completed. */
@@ -33,15 +32,21 @@ public final class SealedBody {
     /** Whether the source gives facts and footer too. */
     private final boolean whole;
 
-    private SealedBody(
-            Supplier<Flux<ByteBuf>> source,
-            Function<ContentDigest, Facts> factsOf,
-            @Nullable Compress compress,
-            Mono<Void> turn,
-            boolean whole) {
+    /**
+     * One reading of the source.
+     *
+     * @param source given; subscribed to once
+     * @param factsOf called after this reading has ended; the facts must contain the digest it receives
+     */
+    public record Attempt(Flux<ByteBuf> source, Function<ContentDigest, Facts> factsOf) {
+        private Attempt with(String fact, String value) {
+            return new Attempt(source, factsOf.andThen(facts -> facts.with(fact, value)));
+        }
+    }
+
+    private SealedBody(Supplier<Attempt> attempts, @Nullable Compress compress, Mono<Void> turn, boolean whole) {
         this.whole = whole;
-        this.source = source;
-        this.factsOf = factsOf;
+        this.attempts = attempts;
         this.compress = compress;
         this.turn = turn;
     }
@@ -54,7 +59,12 @@ public final class SealedBody {
      */
     public static SealedBody ofFile(
             Supplier<Flux<ByteBuf>> file, Function<ContentDigest, Facts> factsOf, Compress compress) {
-        return new SealedBody(file, factsOf, compress, Mono.empty(), /* whole= */ false);
+        return ofAttempts(() -> new Attempt(file.get(), factsOf), compress);
+    }
+
+    /** Makes a body that compresses a file, and learns facts while it reads. Attempts overlap, so each needs its own state. */
+    public static SealedBody ofAttempts(Supplier<Attempt> attempts, Compress compress) {
+        return new SealedBody(attempts, compress, Mono.empty(), /* whole= */ false);
     }
 
     /**
@@ -74,17 +84,22 @@ public final class SealedBody {
      *     expanded file, or what {@link Facts#digestOfFrames} says
      */
     public static SealedBody ofFrames(Supplier<Flux<ByteBuf>> frames, Supplier<Facts> facts) {
-        return new SealedBody(frames, ignoredDigestOfFrames -> facts.get(), null, Mono.empty(), /* whole= */ false);
+        return new SealedBody(
+                () -> new Attempt(frames.get(), ignoredDigestOfFrames -> facts.get()),
+                null,
+                Mono.empty(),
+                /* whole= */ false);
     }
 
     /** Makes a body of the content of another object, which has its facts and its footer already. */
     static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
-        return new SealedBody(content, ignoredDigest -> facts, null, Mono.empty(), /* whole= */ true);
+        return new SealedBody(
+                () -> new Attempt(Flux.defer(content), ignoredDigest -> facts), null, Mono.empty(), /* whole= */ true);
     }
 
     /** Returns the same body with one fact added or replaced. */
     public SealedBody with(String fact, String value) {
-        return new SealedBody(source, factsOf.andThen(facts -> facts.with(fact, value)), compress, turn, whole);
+        return new SealedBody(() -> attempts.get().with(fact, value), compress, turn, whole);
     }
 
     /**
@@ -92,39 +107,44 @@ public final class SealedBody {
      * uploaded before that, because no store shows an incomplete object. If {@code other} fails, the body fails.
      */
     public SealedBody after(Mono<Void> other) {
-        return new SealedBody(source, factsOf, compress, other, whole);
+        return new SealedBody(attempts, compress, other, whole);
     }
 
     /** Returns frames, facts and footer, given. {@code made} receives the facts before they are written. */
     Flux<ByteBuf> content(Consumer<Facts> made) {
         return Flux.defer(() -> {
+            Attempt attempt = attempts.get();
             if (whole) {
-                made.accept(factsOf.apply(NOT_ASKED));
-                return source.get();
+                made.accept(attempt.factsOf().apply(NOT_ASKED));
+                return attempt.source();
             }
             if (compress == null) {
-                return ended(source.get(), Mono.just(NOT_ASKED), made);
+                return ended(attempt.source(), Mono.just(NOT_ASKED).map(attempt.factsOf()), made);
             }
             DigestStage digest = new DigestStage();
-            return ended(source.get().transform(digest::apply).transform(compress::apply), digest.digest(), made);
+            return ended(
+                    attempt.source().transform(digest::apply).transform(compress::apply),
+                    digest.digest().map(attempt.factsOf()),
+                    made);
         });
     }
 
-    private Flux<ByteBuf> ended(Flux<ByteBuf> frames, Mono<ContentDigest> digest, Consumer<Facts> made) {
+    private Flux<ByteBuf> ended(Flux<ByteBuf> frames, Mono<Facts> facts, Consumer<Facts> made) {
         return frames.concatWith(turn.then(Mono.empty()))
-                .concatWith(digest.map(factsOf).doOnNext(made).map(facts -> FactsFrame.write(facts.toJson())));
+                .concatWith(facts.doOnNext(made).map(all -> FactsFrame.write(all.toJson())));
     }
 
     /** Returns the facts alone. To do so, it reads the source once. */
     Mono<Facts> facts() {
         return Mono.defer(() -> {
+            Attempt attempt = attempts.get();
             if (whole) {
-                return Mono.just(factsOf.apply(NOT_ASKED));
+                return Mono.just(attempt.factsOf().apply(NOT_ASKED));
             }
             DigestStage digest = new DigestStage();
-            return Buffers.drained(digest.apply(source.get()))
+            return Buffers.drained(digest.apply(attempt.source()))
                     .then(digest.digest())
-                    .map(factsOf);
+                    .map(attempt.factsOf());
         });
     }
 }

@@ -237,7 +237,7 @@ public final class ArchiveBench implements AutoCloseable {
                 digest -> Facts.of("later", digest, CLOCK.instant(), "test").with("format", 2));
     }
 
-    private void plant(ObjectStore store, ObjectName name, byte[] file, Function<ContentDigest, Facts> facts) {
+    void plant(ObjectStore store, ObjectName name, byte[] file, Function<ContentDigest, Facts> facts) {
         PutReceipt receipt = repository("planted", store)
                 .objects()
                 .put(name, SealedBody.ofFile(() -> Bytes.cut(file, 65_536), facts, new Compress(1, cpu)))

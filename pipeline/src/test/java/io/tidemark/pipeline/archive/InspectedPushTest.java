@@ -1,28 +1,47 @@
 package io.tidemark.pipeline.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static reactor.core.publisher.Sinks.EmitFailureHandler.FAIL_FAST;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.PutReceipt;
+import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
+import io.tidemark.pipeline.catalog.log.SegmentEnding;
+import io.tidemark.pipeline.stage.Bytes;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.MadeWal;
+import io.tidemark.pipeline.wal.SegmentCheck.Extent;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFixtures;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.test.StepVerifier;
 
 /**
  * The facts that archive-push finds in a segment are the same as those that are found later in a segment that was stored
@@ -31,14 +50,16 @@ import reactor.core.publisher.Mono;
 final class InspectedPushTest {
     private static final long SEED = 20261224_03;
     private static final int MIB = WalSegmentSize.MIN.bytes();
+    private static final WalSegmentName FIRST = WalFixtures.name("000000010000000000000001");
 
     private final MemoryStore archive = new MemoryStore("memory:a");
+    private final MemoryStore second = new MemoryStore("memory:b");
     private ArchiveBench bench;
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         bench = new ArchiveBench(directory.resolve("data"));
-        bench.required("a", archive);
+        bench.required("a", archive).required("b", second);
     }
 
     @AfterEach
@@ -70,7 +91,7 @@ final class InspectedPushTest {
         bench.system = new SystemIdentifier(MadeWal.SYSTEM);
         Random random = new Random(SEED);
         byte[] made = MadeWal.ofMuch(random, 4 * MIB).bytes();
-        WalSegmentName segment = WalFixtures.name("000000010000000000000001");
+        WalSegmentName segment = FIRST;
         for (int at = 0; at + MIB <= made.length; at += MIB) {
             byte[] bytes = Arrays.copyOfRange(made, at, at + MIB);
             boolean damaged = at >= 2 * MIB;
@@ -90,25 +111,100 @@ final class InspectedPushTest {
         }
     }
 
+    @Test
+    void fastRepository_getsAllFacts_whileASlowOneHasOnlyBegun() {
+        bench.system = new SystemIdentifier(MadeWal.SYSTEM);
+        byte[] bytes = madeSegment();
+        ObjectName name = ObjectNames.segment(bench.system, FIRST);
+        Sinks.Empty<Void> fastHasRead = Sinks.empty();
+        Sinks.Empty<Void> slowHasBegun = Sinks.empty();
+        Iterator<Flux<ByteBuf>> readings = List.of(
+                        Bytes.cut(bytes, 65_536)
+                                .concatWith(Mono.fromRunnable(() -> fastHasRead.emitEmpty(FAIL_FAST)))
+                                .concatWith(slowHasBegun.asMono().then(Mono.empty())),
+                        Mono.fromRunnable(() -> slowHasBegun.emitEmpty(FAIL_FAST))
+                                .thenMany(Flux.<ByteBuf>never()))
+                .iterator();
+        SealedBody body = new SegmentBody(
+                        bench.system, 0, "test", bench.clock, new Compress(1, bench.cpu), bench.events::add)
+                .of(
+                        new SegmentBody.Segment(FIRST, Extent.WHOLE, new Node(bench.node), null, null, null),
+                        TimelineHistory.assumed(FIRST.timeline()),
+                        readings::next);
+
+        StepVerifier.create(Mono.firstWithSignal(
+                        bench.repository("a", archive).objects().put(name, body),
+                        fastHasRead
+                                .asMono()
+                                .then(bench.repository("b", second).objects().put(name, body))))
+                .expectNextMatches(PutReceipt.Stored.class::isInstance)
+                .expectComplete()
+                .verify(Duration.ofSeconds(60));
+
+        assertThat(told(archive, FIRST)).isEqualTo(read(FIRST, bytes, facts -> facts));
+    }
+
+    @Test
+    void factsOfInspector2_whichMayLackCommits_areNotBelieved() {
+        bench.system = new SystemIdentifier(MadeWal.SYSTEM);
+        byte[] bytes = madeSegment();
+
+        LogFacts found = read(
+                FIRST, bytes, facts -> LogFactsField.into(facts, LogFacts.NONE).with("inspected", 2));
+
+        assertThat(found).isEqualTo(read(FIRST, bytes, facts -> facts));
+        assertThat(found.ends()).isNotNull();
+    }
+
+    @Test
+    void factsOfInspector2_stillShowWhatTheyHave() throws IOException {
+        bench.system = new SystemIdentifier(MadeWal.SYSTEM);
+        LogFacts found = same(FIRST, madeSegment());
+        Facts bare = Facts.of(Facts.WAL, new ContentDigest("0".repeat(64), MIB), Instant.EPOCH, "test");
+        Facts older = SegmentEnding.full(LogFactsField.into(bare, found).with("inspected", 2));
+
+        assertThat(LogFactsField.atLeast(older)).contains(found);
+        assertThat(SegmentEnding.completeUntil(older)).isPresent().isEqualTo(found.latestTime());
+    }
+
+    private static byte[] madeSegment() {
+        return Arrays.copyOf(MadeWal.ofMuch(new Random(SEED), 2 * MIB).bytes(), MIB);
+    }
+
     private LogFacts same(WalSegmentName segment, byte[] bytes) throws IOException {
         bench.offer(segment.toString(), bytes);
         bench.push(segment.toString()).block(Duration.ofSeconds(60));
-        LogFacts told = bench.repository("a", archive)
+        LogFacts found = read(segment, bytes, facts -> facts);
+
+        assertThat(told(archive, segment)).isEqualTo(found);
+        assertThat(told(second, segment)).isEqualTo(found);
+        return found;
+    }
+
+    private LogFacts told(MemoryStore store, WalSegmentName segment) {
+        return bench.repository("any", store)
                 .objects()
                 .facts(ObjectNames.segment(bench.system, segment))
                 .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts)))
                 .blockOptional(Duration.ofSeconds(60))
                 .orElseThrow();
+    }
 
+    /** Returns what a search finds in a segment that an earlier version stored with these facts. */
+    private LogFacts read(WalSegmentName segment, byte[] bytes, UnaryOperator<Facts> stored) {
         MemoryStore older = new MemoryStore("memory:older");
-        bench.plant(older, ObjectNames.segment(bench.system, segment), bytes, Facts.WAL);
-        LogFacts found = new ArchivedLog(bench.repository("older", older).objects(), bench.system, WalSegmentSize.MIN)
+        bench.plant(
+                older,
+                ObjectNames.segment(bench.system, segment),
+                bytes,
+                digest -> stored.apply(Facts.of(Facts.WAL, digest, bench.clock.instant(), "test")));
+        ArchivedLog log = new ArchivedLog(bench.repository("older", older).objects(), bench.system, WalSegmentSize.MIN);
+        // A quick search, as by info, must not put incomplete facts into the index.
+        return log.ofInspected()
                 .of(segment)
+                .then(log.of(segment))
                 .blockOptional(Duration.ofSeconds(60))
                 .orElseThrow()
                 .facts();
-
-        assertThat(found).isEqualTo(told);
-        return told;
     }
 }

@@ -307,10 +307,10 @@ public final class ArchivedLog {
                 .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
                 .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isStreamed()
-                                ? inspected(segment)
-                                : passedOver())
-                        .map(found -> new SegmentLog(segment, archived, found))
-                        .delayUntil(found -> indexed ? index.keep(found) : Mono.empty()));
+                        ? inspected(segment)
+                                .map(found -> new SegmentLog(segment, archived, found))
+                                .delayUntil(found -> indexed ? index.keep(found) : Mono.empty())
+                        : passedOver(facts).map(found -> new SegmentLog(segment, archived, found))));
     }
 
     /**
@@ -335,8 +335,10 @@ public final class ArchivedLog {
                 .onErrorResume(ArchivedLog::isOneObjects, why -> passOver(segment, why));
     }
 
-    private Mono<LogFacts> passedOver() {
-        return Mono.fromRunnable(() -> hasPassedOver.set(true));
+    /** Returns what an earlier inspector has found, if any. That may be incomplete, so it must not go into the index. */
+    private Mono<LogFacts> passedOver(Facts facts) {
+        hasPassedOver.set(true);
+        return Mono.justOrEmpty(LogFactsField.atLeast(facts));
     }
 
     /** Inspects a segment in the same way as archive-push, so that the results are the same. */

@@ -14,6 +14,9 @@ public final class LogFactsField {
     static final String FACT = "log";
     static final String INSPECTED = "inspected";
 
+    /** This inspector's results are true. But if a segment went to several repositories, they may cover only its beginning. */
+    private static final int INCOMPLETE_INSPECTOR = 2;
+
     /** Keeps the facts below their limit, which is 1 MiB in UTF-8 for all fields together. */
     private static final int MOST_CHARACTERS = 200_000;
 
@@ -34,8 +37,16 @@ public final class LogFactsField {
      * @throws IntegrityFailed for anything that no version writes
      */
     public static Optional<LogFacts> of(Facts facts) {
-        if (facts.whole(INSPECTED).orElse(0) != LogFacts.INSPECTOR
-                || !(facts.json().get(FACT) instanceof JsonObject log)) {
+        return ofInspector(LogFacts.INSPECTOR, facts);
+    }
+
+    /** Returns what the segment is known to contain. It may contain more, so a missing record proves nothing. */
+    public static Optional<LogFacts> atLeast(Facts facts) {
+        return of(facts).or(() -> ofInspector(INCOMPLETE_INSPECTOR, facts));
+    }
+
+    private static Optional<LogFacts> ofInspector(int inspector, Facts facts) {
+        if (facts.whole(INSPECTED).orElse(0) != inspector || !(facts.json().get(FACT) instanceof JsonObject log)) {
             return Optional.empty();
         }
         try {

@@ -37,7 +37,7 @@ public final class SegmentEnding {
         Optional<Instant> ended = facts.whole(FULL).isPresent() || facts.kind().equals(StreamedSegments.KIND)
                 ? Optional.empty()
                 : facts.text(SWITCHED).or(() -> facts.text("written")).map(UtcTime::parse);
-        return Stream.concat(ended.stream(), LogFactsField.of(facts).flatMap(LogFacts::latestTime).stream())
+        return Stream.concat(ended.stream(), LogFactsField.atLeast(facts).flatMap(LogFacts::latestTime).stream())
                 .max(Comparator.naturalOrder());
     }
 }

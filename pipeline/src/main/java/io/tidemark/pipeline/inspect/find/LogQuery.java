@@ -211,7 +211,7 @@ public sealed interface LogQuery {
             }
             if (inspected.hasPassedOver()) {
                 notes.add(
-                        "Some WAL was archived without being inspected, and was not searched. The options --dropped and --restore-point read it, which takes long the first time.");
+                        "Some WAL has no complete metadata, and was not fully searched. The options --dropped and --restore-point read it, which takes long the first time.");
             }
             return new Found(
                     Stream.of(all.getT1(), all.getT2(), all.getT3())

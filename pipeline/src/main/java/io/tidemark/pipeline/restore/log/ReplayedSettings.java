@@ -178,7 +178,7 @@ public final class ReplayedSettings {
         if (KeyChanges.firstRecord(facts).isPresent()) {
             tde.set(true);
         }
-        note(LogFactsField.of(facts).orElse(LogFacts.NONE));
+        note(LogFactsField.atLeast(facts).orElse(LogFacts.NONE));
     }
 
     private void note(LogFacts log) {

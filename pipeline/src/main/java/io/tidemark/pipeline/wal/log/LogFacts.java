@@ -51,7 +51,7 @@ public record LogFacts(
      * The version of the inspection, increased with each change of its results. Results of older versions are not used; the
      * segment is then inspected again.
      */
-    public static final int INSPECTOR = 2;
+    public static final int INSPECTOR = 3;
 
     public static final LogFacts NONE = new LogFacts(
             0,
