@@ -63,6 +63,17 @@ public record PgTde(Path installation) {
         }
     }
 
+    /** Returns the tables of {@code tde_heap}, and their indexes and TOAST tables, whose files are not encrypted. */
+    public static List<String> plainRelations(Connection session) throws SQLException {
+        return Cluster.texts(session, """
+                SELECT part::regclass::text
+                FROM pg_class t JOIN pg_am ON pg_am.oid = t.relam,
+                    unnest(ARRAY[t.oid, nullif(t.reltoastrelid, 0)]
+                        || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = t.oid)) AS part
+                WHERE amname = 'tde_heap' AND t.relkind = 'r' AND NOT pg_tde_is_encrypted(part)
+                """);
+    }
+
     /** Adds a global provider for a KMIP server. */
     public static void addProvider(Connection session, String name, Cluster cluster, KmsServer kms)
             throws SQLException {

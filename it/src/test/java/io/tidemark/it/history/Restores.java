@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.IntegrityCheck;
 import io.tidemark.it.cluster.Mounts;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.history.CommitLedger.Commit;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -313,6 +314,9 @@ final class Restores {
                                         "SELECT current_setting('pg_tde.wal_encrypt') || ' ' || (to_regclass('t0') IS NULL OR pg_tde_is_encrypted(to_regclass('t0')))"))
                         .as("WAL and tables are encrypted")
                         .isEqualTo("on true");
+                assertThat(PgTde.plainRelations(session))
+                        .as("relations that have lost their encryption")
+                        .isEmpty();
             }
             return commit;
         } catch (SQLException lost) {

@@ -1,5 +1,7 @@
 package io.tidemark.it.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.PgTde;
 import java.nio.file.Path;
@@ -124,6 +126,12 @@ final class Writes {
         history.commit(
                 "VACUUM FULL " + history.oneOf(List.of("t0", "pg_class", "pg_class, pg_namespace, pg_database, t0")),
                 history.ledger().contents());
+        if (history.layout().encrypted()) {
+            // Early builds of Percona's server write a plain file here. A later restore would get the blame for that.
+            assertThat(PgTde.plainRelations(history.production().session()))
+                    .as("relations that the server in -Dtidemark.pg_tde has decrypted with VACUUM FULL")
+                    .isEmpty();
+        }
     }
 
     /** Makes a restore point, and then a commit that changes nothing, which the ledger records under its name. */
