@@ -94,6 +94,8 @@
     <tidemark.versitygw/>
     <argLine/>
     <jdk.argLine/>
+    <!-- more options for the Java of the scenarios; a -DargLine on the command line does not reach it -->
+    <scenarios.argLine/>
     <test.argLine>-Xmx1g -XX:+AllowRedefinitionToAddDeleteMethods -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.customResourceLeakDetector=io.tidemark.sinks.testing.CountingLeakDetector -Djunit.jupiter.extensions.autodetection.enabled=true -Dtidemark.effort=${tidemark.effort}</test.argLine>
   </properties>
 
@@ -684,6 +686,7 @@
               </signaturesFiles>
               <excludes>
                 <exclude>io/tidemark/sinks/InTurn.class</exclude>
+                <exclude>io/tidemark/sinks/SideBySide.class</exclude>
               </excludes>
             </configuration>
           </execution>

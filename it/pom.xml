@@ -146,7 +146,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine}</argLine>
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} ${scenarios.argLine}</argLine>
           <!-- Most scenarios wait for processes and disks. With only two at a time, a third of two cores would be idle. -->
           <forkCount>3</forkCount>
           <trimStackTrace>false</trimStackTrace>

@@ -1,6 +1,7 @@
 package io.tidemark.sinks;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCountUtil;
@@ -21,7 +22,9 @@ import reactor.util.retry.Retry;
 public final class ConditionTrial {
     private static final int CONTENT_BYTES = 20_000;
     private static final int LATER = 100;
-    private static final int MOST_AGAIN = 5;
+    private static final Retry WHILE_UNAVAILABLE = Retry.max(5)
+            .filter(StoreUnavailable.class::isInstance)
+            .onRetryExhaustedThrow((spec, last) -> last.failure());
 
     private final ObjectStore store;
 
@@ -65,7 +68,7 @@ public final class ConditionTrial {
     private Mono<Void> test(ObjectName name, PutKind kind) {
         Mono<Void> deleted = Mono.defer(() -> store.delete(name)).onErrorComplete(StoreException.class);
         return Flux.range(1, kind.writers)
-                .flatMap(writer -> putBy(name, kind, writer), kind.writers)
+                .transform(sideBySide(writer -> putBy(name, kind, writer), kind.writers))
                 .collectList()
                 .flatMap(all -> all.isEmpty()
                         ? Mono.<Void>empty()
@@ -81,9 +84,7 @@ public final class ConditionTrial {
         ObjectBody body = ObjectBody.of(content(writer));
         return Mono.defer(() ->
                         kind == PutKind.WHOLE ? store.putIfAbsent(name, body) : store.putInPartsIfAbsent(name, body))
-                .retryWhen(Retry.max(MOST_AGAIN)
-                        .filter(StoreUnavailable.class::isInstance)
-                        .onRetryExhaustedThrow((spec, last) -> last.failure()));
+                .retryWhen(WHILE_UNAVAILABLE);
     }
 
     private Mono<WriterAnswer> putBy(ObjectName name, PutKind kind, int writer) {
@@ -145,9 +146,15 @@ public final class ConditionTrial {
         return content;
     }
 
-    /** Returns the writer whose content the object has, or 0 if it is the content of none. */
+    /**
+     * Returns the writer whose content the object has, or 0 if it is the content of none. The read is repeated too, because a store
+     * may close the connection on which it has refused a put.
+     */
     private Mono<Integer> writer(ObjectName name) {
-        return store.get(name).reduceWith(ContentCheck::new, ContentCheck::with).map(ContentCheck::writer);
+        return Flux.defer(() -> store.get(name))
+                .reduceWith(ContentCheck::new, ContentCheck::with)
+                .retryWhen(WHILE_UNAVAILABLE)
+                .map(ContentCheck::writer);
     }
 
     /** Finds out which writer's content is read. Each byte of a writer's content is the writer's number. */

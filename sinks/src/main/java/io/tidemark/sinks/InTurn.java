@@ -14,6 +14,8 @@ import reactor.core.publisher.Mono;
  * (https://github.com/reactor/reactor-core/issues/4406). On cancellation it also discards an item that it has already
  * emitted. This class hides what the inner publisher is, so the short cut is never taken. {@code flatMap}, {@code
  * flatMapSequential} and {@code concatMapIterable} do not share that code.
+ *
+ * <p>Of several failures, only the {@link FirstFailure} is signalled.
  */
 public final class InTurn {
     private InTurn() {}
@@ -27,13 +29,15 @@ public final class InTurn {
     /** @param prefetch how many items are asked for ahead */
     public static <T, R> Function<Flux<T>, Flux<R>> inTurn(
             Function<? super T, ? extends Publisher<? extends R>> mapper, int prefetch) {
-        return items -> items.concatMap(item -> hidden(mapper.apply(item)), prefetch);
+        return items ->
+                items.<R>concatMap(item -> hidden(mapper.apply(item)), prefetch).onErrorMap(FirstFailure::of);
     }
 
-    /** Like {@link #inTurn(Function, int)}, but goes on after a failure and reports it at the end. */
+    /** Like {@link #inTurn(Function, int)}, but goes on after a failure and reports the first one at the end. */
     public static <T, R> Function<Flux<T>, Flux<R>> inTurnDelayError(
             Function<? super T, ? extends Publisher<? extends R>> mapper, int prefetch) {
-        return items -> items.concatMapDelayError(item -> hidden(mapper.apply(item)), prefetch);
+        return items -> items.<R>concatMapDelayError(item -> hidden(mapper.apply(item)), prefetch)
+                .onErrorMap(FirstFailure::of);
     }
 
     private static <R> Publisher<R> hidden(Publisher<R> inner) {

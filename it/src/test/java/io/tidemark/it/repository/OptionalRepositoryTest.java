@@ -119,6 +119,8 @@ final class OptionalRepositoryTest {
     @Order(3)
     void copy_killedAtAnyMoment_finallyCopiesEverything() throws Exception {
         Random random = new Random(SEED);
+        // The daemon may still be writing into the directories that are deleted below.
+        cluster.killDaemons();
         Duration whole = cluster.run("copy", "--to", "far", "--dry-run").took();
         loseAllOfFar();
         for (int i = 0; i < KILLS; i++) {

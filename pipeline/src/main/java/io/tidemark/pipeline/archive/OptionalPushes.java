@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
@@ -64,7 +65,7 @@ final class OptionalPushes {
         }
         Map<String, ConfiguredRepository> unfinished = new ConcurrentHashMap<>();
         return Flux.fromIterable(repositories)
-                .flatMap(
+                .transform(sideBySide(
                         repository -> outages.pausedUntil(repository.place())
                                 .map(Optional::of)
                                 .defaultIfEmpty(Optional.empty())
@@ -73,7 +74,7 @@ final class OptionalPushes {
                                         : tried(file, repository, store, isFailure)
                                                 .doOnSubscribe(s -> unfinished.put(repository.name(), repository))
                                                 .doOnTerminate(() -> unfinished.remove(repository.name()))),
-                        repositories.size())
+                        repositories.size()))
                 .then()
                 // A repository that hangs is remembered before its push is cancelled: Reactor gives the thread of a
                 // cancelled task to the next task, although a system call may hold that thread for ever.

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.pipeline.archive.ServerKeys.KeysChanged;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
@@ -275,7 +277,7 @@ public final class WalArchiver {
     /** Stores the file in all required repositories, also if some of them fail. Fails with the worst of their failures. */
     private Mono<Void> storeInRequired(PreparedFile file, SegmentKeys keys) {
         return Flux.fromStream(repositories.stream().filter(ConfiguredRepository::required))
-                .flatMap(
+                .transform(sideBySide(
                         repository -> store(repository, file, keys)
                                 .doOnError(
                                         WalArchiver::isFailure,
@@ -285,7 +287,7 @@ public final class WalArchiver {
                                 .onErrorResume(
                                         WalArchiver::isFailure,
                                         error -> Mono.just(new Failure(repository.name(), error))),
-                        repositories.size())
+                        repositories.size()))
                 .reduce((a, b) -> worse(file, a, b))
                 .flatMap(gravest -> Mono.error(gravest.error()));
     }

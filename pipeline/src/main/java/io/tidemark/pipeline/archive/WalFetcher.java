@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
@@ -310,7 +312,7 @@ public final class WalFetcher {
         return Flux.defer(() -> {
             List<Sinks.Empty<Void>> finished = new ArrayList<>();
             return Flux.range(0, repositories.size())
-                    .flatMap(
+                    .transform(sideBySide(
                             i -> {
                                 Sinks.Empty<Void> done = Sinks.empty();
                                 finished.add(done);
@@ -322,7 +324,7 @@ public final class WalFetcher {
                                         ? asked
                                         : turnOf(finished.get(i - 1), i).then(asked);
                             },
-                            repositories.size());
+                            repositories.size()));
         });
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.backup;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -151,7 +153,7 @@ public final class BackupRun implements AutoCloseable {
     Mono<Void> store(BackedUpCluster origin, Flux<? extends Piece> pieces) {
         return chooseParent(origin)
                 .thenMany(packs(pieces))
-                .flatMap(this::upload, settings.uploads(), 1)
+                .transform(sideBySide(this::upload, settings.uploads(), 1))
                 .transform(inTurn(stored -> {
                     packs.add(stored);
                     return intents.keep();
@@ -254,7 +256,8 @@ public final class BackupRun implements AutoCloseable {
         Tally tally = new Tally();
         return pieces.map(tally::<Piece>enter)
                 .transform(inTurn(piece -> detector.detect(piece.item()).map(piece::with)))
-                .flatMapSequential(piece -> compress(piece.item()).map(piece::with), settings.chunksInFlight(), 1)
+                .transform(sideBySideInOrder(
+                        piece -> compress(piece.item()).map(piece::with), settings.chunksInFlight(), 1))
                 .publishOn(parts.files(), 1)
                 .concatMapIterable(piece -> pack(tally.leave(piece)), 1)
                 .concatWith(Flux.defer(() -> {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
@@ -140,12 +141,12 @@ final class Intents {
         Intent again = said.renewed(said.deadline());
         last = again;
         return Flux.fromIterable(targets.remaining())
-                .flatMap(
+                .transform(sideBySide(
                         target -> target.objects()
                                 .put(name(again), body(again, now))
                                 .timeout(Duration.ofNanos(HEARTBEAT.toNanos() / 2), cpu)
                                 .onErrorComplete(),
-                        AT_ONCE)
+                        AT_ONCE))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.PutReceipt;
@@ -59,7 +61,7 @@ public final class TargetSet {
             List<BackupTarget> now = remaining();
             Others others = new Others(now);
             return Flux.fromIterable(now)
-                    .flatMap(target -> put(target, name, body, judge, others), targets.size())
+                    .transform(sideBySide(target -> put(target, name, body, judge, others), targets.size()))
                     .then(Mono.defer(this::requireOne));
         });
     }

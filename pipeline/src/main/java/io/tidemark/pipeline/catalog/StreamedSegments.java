@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -203,7 +204,7 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
                 cover.pieces().stream().mapToLong(StreamPiece::bytes).max().orElse(1);
         int atOnce = (int) Math.min(MOST_AT_ONCE, READ_AHEAD_BYTES / largest);
         return Flux.range(0, cover.pieces().size())
-                .flatMapSequential(index -> part(cover, index), atOnce, 1)
+                .transform(sideBySideInOrder(index -> part(cover, index), atOnce, 1))
                 .concatWith(zeros(cover.segment().end(cover.size()).distanceFrom(cover.end())))
                 .map(Unpooled::wrappedBuffer);
     }

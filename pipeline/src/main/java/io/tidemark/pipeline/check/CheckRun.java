@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.check;
 
 import static io.tidemark.pipeline.control.Await.sequential;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -49,8 +50,8 @@ public final class CheckRun {
         return Flux.defer(() -> {
             Mono<Long> end = Mono.delay(deadline, timer).cache();
             return Flux.fromIterable(probes)
-                    .flatMapSequential(
-                            probe -> until(end, probe.getKey(), probe.getValue()), Math.max(1, probes.size()));
+                    .transform(sideBySideInOrder(
+                            probe -> until(end, probe.getKey(), probe.getValue()), Math.max(1, probes.size())));
         });
     }
 

@@ -39,7 +39,8 @@ import reactor.core.publisher.MonoSink;
  * publisher that makes them all: {@code awaitList(names.flatMap(store::get, 8))}.
  *
  * <p><b>Failures</b> are thrown as the publisher has signalled them. Only checked exceptions are wrapped: an {@link IOException} in an
- * {@link UncheckedIOException}, any other by {@link Exceptions#propagate}. {@link #sequential} unwraps both again.
+ * {@link UncheckedIOException}, any other by {@link Exceptions#propagate}. {@link #sequential} unwraps both again. Of failures
+ * that Reactor has joined, the first is thrown.
  *
  * <p><b>Cancellation.</b> An interrupt, or the deadline of {@link #within}, cancels the subscription and throws an {@link Error} that
  * ends the operation. So {@code catch (RuntimeException e)} means the same as {@code onErrorResume}: it sees every failure and no

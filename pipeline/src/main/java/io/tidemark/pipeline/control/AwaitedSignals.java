@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.control;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +155,7 @@ final class AwaitedSignals<T> implements CoreSubscriber<T>, AutoCloseable {
 
     @Override
     public void onError(Throwable error) {
-        failure = error;
+        failure = FirstFailure.of(error);
         onComplete();
     }
 

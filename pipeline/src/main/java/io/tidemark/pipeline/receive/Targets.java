@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.within;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -68,7 +69,8 @@ final class Targets implements AutoCloseable {
         List<PutReceipt> receipts = within(
                 PATIENCE,
                 () -> awaitList(Flux.fromIterable(repositories)
-                        .flatMap(repository -> repository.objects().putOrBeside(name, body), repositories.size())),
+                        .transform(sideBySide(
+                                repository -> repository.objects().putOrBeside(name, body), repositories.size()))),
                 () -> {
                     throw new DeadlinePassed(name + " was not stored within " + PATIENCE.toSeconds() + " s");
                 });
@@ -118,7 +120,7 @@ final class Targets implements AutoCloseable {
                 awaitDone(streamed.objectsOf(size, streamed::isArchived)
                         .map(StoredObject::name)
                         .buffer(repository.store().deletedAtOnce())
-                        .flatMap(repository.store()::deleteAll, DELETIONS_AT_ONCE, 1));
+                        .transform(sideBySide(repository.store()::deleteAll, DELETIONS_AT_ONCE, 1)));
             } catch (AccessRefused | StoreUnsuitable refused) {
                 mayNotDelete.add(repository.name());
                 events.report(Event.of(ReceiveEvent.PIECES_STAY).with("repository", repository.name()));

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -320,7 +321,7 @@ final class Restoration {
     }
 
     private Mono<Void> restoreFiles(Flux<StoredFile> which, int inFlight, int syncedTogether) {
-        return which.flatMap(this::restoreFile, inFlight, inFlight)
+        return which.transform(sideBySide(this::restoreFile, inFlight, inFlight))
                 .buffer(syncedTogether)
                 .transform(inTurn(this::sync, 1))
                 .then();
@@ -332,11 +333,11 @@ final class Restoration {
      */
     private Mono<Void> sync(List<Places.Spot> written) {
         return Flux.fromIterable(written)
-                .flatMap(
+                .transform(sideBySide(
                         spot -> writing(
                                 spot.path().toString(),
                                 () -> directories.at(spot.base()).sync(spot.path())),
-                        SMALL_FILES_IN_FLIGHT)
+                        SMALL_FILES_IN_FLIGHT))
                 .then();
     }
 

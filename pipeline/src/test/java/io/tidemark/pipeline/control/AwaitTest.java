@@ -55,6 +55,14 @@ final class AwaitTest {
     }
 
     @Test
+    void await_ofFailuresThatReactorHasJoined_throwsTheFirst() {
+        StoreFailed first = new StoreFailed("the disk is full");
+        Mono<Void> both = Mono.whenDelayError(Mono.error(first), Mono.error(new StoreFailed("the disk is gone")));
+
+        assertThatThrownBy(() -> awaitDone(both)).isSameAs(first);
+    }
+
+    @Test
     void sequential_ofACheckedFailure_signalsItAsItCame() {
         IOException failure = new IOException("the disk is gone");
         assertThatThrownBy(() -> awaitDone(Mono.error(failure)))

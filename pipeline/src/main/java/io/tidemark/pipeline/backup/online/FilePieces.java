@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.online;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupEvent;
@@ -27,6 +28,7 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -136,11 +138,12 @@ public final class FilePieces implements ServerPieces {
                 .transform(inTurn(beat -> held.alive()))
                 .thenMany(Flux.empty());
         return Flux.merge(
-                1,
-                pieces.doOnComplete(() -> {
-                    var unused = read.tryEmitEmpty();
-                }),
-                beats);
+                        1,
+                        pieces.doOnComplete(() -> {
+                            var unused = read.tryEmitEmpty();
+                        }),
+                        beats)
+                .onErrorMap(FirstFailure::of);
     }
 
     /** Returns the links of tablespaces, which come first. The copy's {@code tablespace_map} will name the same ones. */
@@ -166,8 +169,8 @@ public final class FilePieces implements ServerPieces {
                         this::open,
                         files -> parts(files)
                                 .map(tally::enter)
-                                .flatMapSequential(
-                                        part -> piece(files, part.item()).map(part::with), readers(), 1)
+                                .transform(sideBySideInOrder(
+                                        part -> piece(files, part.item()).map(part::with), readers(), 1))
                                 // The next steps write to the temporary file of the manifest.
                                 .publishOn(parts.files(), 1)
                                 .map(tally::leave)

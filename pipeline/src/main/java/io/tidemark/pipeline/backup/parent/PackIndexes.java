@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import com.github.luben.zstd.ZstdInputStream;
@@ -50,11 +51,11 @@ final class PackIndexes {
      */
     Mono<Long> into(FileIndex files, IndexRoom room, List<Pack> packs) {
         return Flux.fromIterable(packs)
-                .flatMapSequential(
+                .transform(sideBySideInOrder(
                         pack -> lines(pack)
                                 .filter(found -> found.layout() != null)
                                 .onErrorComplete(PackIndexes::isExpected),
-                        AT_ONCE)
+                        AT_ONCE))
                 .publishOn(room.files(), AHEAD)
                 .doOnNext(found -> files.put(found.hash(), FileIndex.Entry.of(requireNonNull(found.layout())), room))
                 .count();
@@ -63,7 +64,7 @@ final class PackIndexes {
     /** Makes the new backup read all files that have chunks in these packs. If an index cannot be read, it reads every file. */
     Mono<Void> readAgain(FileIndex files, IndexRoom room, Collection<Pack> packs) {
         return Flux.fromIterable(packs)
-                .flatMapSequential(this::lines, AT_ONCE)
+                .transform(sideBySideInOrder(this::lines, AT_ONCE))
                 .publishOn(room.files(), AHEAD)
                 .doOnNext(found -> files.forgetStamp(found.hash()))
                 .then()

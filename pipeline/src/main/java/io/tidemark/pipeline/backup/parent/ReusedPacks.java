@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -142,7 +143,7 @@ public final class ReusedPacks {
         AtomicReference<Throwable> away = new AtomicReference<>();
         awaitEach(
                 Flux.fromIterable(share)
-                        .flatMap(
+                        .transform(sideBySide(
                                 pack -> Mono.defer(() -> away.get() != null
                                                 ? Mono.error(away.get())
                                                 : Buffers.drained(repository.content(name(pack))))
@@ -157,7 +158,7 @@ public final class ReusedPacks {
                                                 PackIndexes::isExpected,
                                                 why -> Mono.just(Map.entry(pack, SystemWords.of(why)))),
                                 AT_ONCE,
-                                1),
+                                1)),
                 read -> {
                     if (!read.getValue().isEmpty()) {
                         distrusted.put(read.getKey(), read.getValue());

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.damage;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -50,7 +51,7 @@ public record DamageRecords(SealedObjects objects, SystemIdentifier system) {
     private Mono<List<Damage>> current(String prefix) {
         return names(prefix)
                 .bufferUntilChanged(ProofName.OfDamage::object)
-                .flatMapSequential(names -> last(names).filterWhen(this::isUnchanged), AT_ONCE, 1)
+                .transform(sideBySideInOrder(names -> last(names).filterWhen(this::isUnchanged), AT_ONCE, 1))
                 .collectList();
     }
 

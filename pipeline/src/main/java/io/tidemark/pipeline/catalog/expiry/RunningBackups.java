@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.expiry;
 
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.Facts;
@@ -54,7 +56,7 @@ public final class RunningBackups {
         return objects.names(ObjectNames.backupPrefix(system))
                 .collect(RunningBackups::new, RunningBackups::add)
                 .flatMapMany(found -> Flux.fromIterable(found.unfinished(system))
-                        .flatMapSequential(name -> read(objects, name), AT_ONCE, 1)
+                        .transform(sideBySideInOrder(name -> read(objects, name), AT_ONCE, 1))
                         .filter(sign -> sign.intent().deadline().isAfter(now)
                                 && sign.until().isAfter(now))
                         .filter(sign -> found.ended.stream()

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.expiry;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -87,12 +88,12 @@ public final class UnfinishedBackups {
         return new UnfinishedBackups(awaitList(Flux.fromIterable(begun)
                 // Ignore what is left of a removed backup.
                 .filterWhen(marks::exists)
-                .flatMapSequential(
+                .transform(sideBySideInOrder(
                         label -> lastIntent(objects, system, label)
                                 .singleOptional()
                                 .map(intent -> new Live(label, intent.orElse(null))),
                         AT_ONCE,
-                        1)
+                        1))
                 .filter(live -> !live.isOver(over))));
     }
 

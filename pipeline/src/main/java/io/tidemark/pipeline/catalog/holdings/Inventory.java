@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -294,12 +295,12 @@ public final class Inventory {
         Map<TimelineId, StoredHistory> all = new TreeMap<>();
         awaitEach(
                 Flux.fromIterable(histories())
-                        .flatMapSequential(
+                        .transform(sideBySideInOrder(
                                 timeline -> StoredHistory.read(objects, system, timeline)
                                         .materialize()
                                         .map(read -> Map.entry(timeline, read)),
                                 HISTORIES_AT_ONCE,
-                                1),
+                                1)),
                 read -> {
                     Throwable failure = read.getValue().getThrowable();
                     if (failure == null) {

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -55,7 +56,8 @@ public final class NeededPacks {
                 .ofType(CatalogName.Manifest.class)
                 .filter(manifest -> !removed.contains(manifest.label()))
                 .filterWhen(manifest -> marks.exists(manifest.label()))
-                .flatMap(manifest -> packs(repository, manifest.objectName()).doOnNext(needed::add), AT_ONCE, 32));
+                .transform(sideBySide(
+                        manifest -> packs(repository, manifest.objectName()).doOnNext(needed::add), AT_ONCE, 32)));
         return needed;
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -81,7 +82,8 @@ final class StoredBackups {
 
         RemovalMarks removals = RemovalMarks.of(objects, system);
         return List.copyOf(awaitList(Flux.fromIterable(listed.entrySet())
-                .flatMapSequential(one -> backup(one.getKey(), one.getValue(), removals), BACKUPS_AT_ONCE, 1)));
+                .transform(
+                        sideBySideInOrder(one -> backup(one.getKey(), one.getValue(), removals), BACKUPS_AT_ONCE, 1))));
     }
 
     private Mono<Backup> backup(BackupLabel label, BackupObjects stored, RemovalMarks removals) {

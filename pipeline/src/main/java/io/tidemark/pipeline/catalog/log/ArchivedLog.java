@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -168,7 +169,7 @@ public final class ArchivedLog {
     public Flux<SegmentLog> search(List<LogSpan> spans, LogSpan.Order order, LogQuestion question) {
         return Flux.fromIterable(spans)
                 .transform(inTurn(span -> Flux.fromStream(() -> span.runs(size, order)), 1))
-                .flatMapSequential(run -> known(run, question), RUNS_AT_ONCE, 1)
+                .transform(sideBySideInOrder(run -> known(run, question), RUNS_AT_ONCE, 1))
                 .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
@@ -219,12 +220,13 @@ public final class ArchivedLog {
                     SegmentLog known = run.segments().get(segment);
                     return known == null || question.mayBeIn(known.facts());
                 })
-                .flatMapSequential(segment -> described(segment, run.segments().get(segment)), AT_ONCE, 1)
-                .flatMapSequential(
+                .transform(sideBySideInOrder(
+                        segment -> described(segment, run.segments().get(segment)), AT_ONCE, 1))
+                .transform(sideBySideInOrder(
                         described -> described.whole.onErrorResume(
                                 ArchivedLog::isOneObjects, why -> passOver(described.segment, why)),
                         READ_AT_ONCE,
-                        1);
+                        1));
     }
 
     /** A segment, and the way to its description, which may require reading the segment. */

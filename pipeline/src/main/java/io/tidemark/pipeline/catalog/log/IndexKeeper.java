@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -84,7 +85,8 @@ public final class IndexKeeper {
             }
             List<SegmentLog> segments = awaitOptional(log.stored(names.get(0))).isEmpty()
                     ? List.of()
-                    : awaitList(Flux.fromIterable(names).flatMapSequential(log::stored, REQUESTS_AT_ONCE, 1));
+                    : awaitList(
+                            Flux.fromIterable(names).transform(sideBySideInOrder(log::stored, REQUESTS_AT_ONCE, 1)));
             if (segments.size() < names.size()) {
                 // The directory was archived by a version that did not inspect segments, and so were all older ones.
                 return;
@@ -107,12 +109,12 @@ public final class IndexKeeper {
         if (runs.size() + others.size() - known.size() >= MOST_NEW) {
             awaitEach(
                     Flux.fromIterable(others)
-                            .flatMapSequential(
+                            .transform(sideBySideInOrder(
                                     run -> log.index()
                                             .segments(contents, run)
                                             .map(segments -> RunLog.of(run, List.copyOf(segments.values()))),
                                     REQUESTS_AT_ONCE,
-                                    1),
+                                    1)),
                     run -> runs.put(run.run(), run));
             awaitDone(log.index().keepGroup(group, List.copyOf(runs.values())));
         }

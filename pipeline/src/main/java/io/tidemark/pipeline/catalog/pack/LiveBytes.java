@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.catalog.pack;
 
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -58,7 +60,7 @@ public final class LiveBytes {
     public static Mono<LiveBytes> of(SealedObjects objects, SystemIdentifier system, List<BackupLabel> backups) {
         return Flux.fromIterable(backups)
                 .map(label -> ObjectNames.manifest(system, label))
-                .flatMapSequential(
+                .transform(sideBySideInOrder(
                         name -> Mono.zip(
                                         objects.facts(name),
                                         ManifestReader.head(objects.file(name), name.value())
@@ -66,7 +68,7 @@ public final class LiveBytes {
                                                 .collectList())
                                 .onErrorComplete(Unreadable::isAboutOneObject),
                         4,
-                        1)
+                        1))
                 .collect(LiveBytes::new, (all, one) -> all.add(one.getT1(), one.getT2()));
     }
 

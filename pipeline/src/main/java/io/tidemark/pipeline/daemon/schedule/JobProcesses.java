@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.schedule;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.pipeline.daemon.Systemd;
 import io.tidemark.pipeline.daemon.schedule.JobMessages.Answer;
 import io.tidemark.pipeline.daemon.schedule.JobMessages.Request;
@@ -65,7 +67,7 @@ final class JobProcesses {
     Mono<Void> end() {
         return Flux.defer(() -> Flux.fromIterable(List.copyOf(running)))
                 .doOnNext(this::stop)
-                .flatMap(child -> Mono.fromFuture(child.onExit()), Integer.MAX_VALUE)
+                .transform(sideBySide(child -> Mono.fromFuture(child.onExit()), Integer.MAX_VALUE))
                 .then();
     }
 

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.BackupEvent;
@@ -306,7 +307,7 @@ public final class BackupOperation {
                 JsonLines.line(out -> out.name("format").value(1).name("label").value(label.value()));
         awaitDone(Flux.fromIterable(opened)
                 .filter(repository -> result.repositories().contains(repository.name()))
-                .flatMap(
+                .transform(sideBySide(
                         repository -> SmallDocuments.put(
                                         repository.objects(),
                                         name,
@@ -315,6 +316,6 @@ public final class BackupOperation {
                                         context.clock().instant())
                                 .timeout(INDEX_PATIENCE, context.cpu())
                                 .onErrorComplete(),
-                        opened.size()));
+                        opened.size())));
     }
 }

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.tde;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.extras.tde.KeyDirectory.LoadedKeys;
@@ -65,11 +67,11 @@ public final class RelationCheck {
                 .flatMap(control -> Flux.using(
                                 () -> RelationFiles.below(dataDirectory), Flux::fromIterable, RelationFiles::close)
                         .subscribeOn(files)
-                        .flatMap(
+                        .transform(sideBySide(
                                 file -> Mono.fromCallable(() -> checked(file, control, keys))
                                         .subscribeOn(files),
                                 workers,
-                                1)
+                                1))
                         .reduceWith(() -> new Sum(control.checksumVersion() != 0), Sum::add)
                         .map(Sum::report));
     }

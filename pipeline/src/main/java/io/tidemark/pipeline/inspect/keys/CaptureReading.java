@@ -2,6 +2,7 @@ package io.tidemark.pipeline.inspect.keys;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -47,7 +48,7 @@ final class CaptureReading {
                 awaitList(KeyAudit.bounded(repository.store().list(system + "/tde/")));
         List<Read> all = awaitList(Flux.fromIterable(objects)
                 .filter(object -> object.sizeBytes() <= LARGE_BYTES)
-                .flatMap(this::read, KeyAudit.concurrency(repository)));
+                .transform(sideBySide(this::read, KeyAudit.concurrency(repository))));
         objects.stream()
                 .filter(object -> object.sizeBytes() > LARGE_BYTES)
                 .forEach(object -> awaitOptional(read(object)).ifPresent(all::add));

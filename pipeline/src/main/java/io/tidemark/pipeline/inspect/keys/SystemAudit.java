@@ -3,6 +3,7 @@ package io.tidemark.pipeline.inspect.keys;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
@@ -90,7 +91,7 @@ final class SystemAudit {
                 .list(ObjectNames.backupPrefix(system))
                 .map(StoredObject::name)
                 .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Manifest);
-        awaitEach(names.flatMapSequential(name -> manifest(name, depth), MANIFESTS_AT_ONCE, 1), this::add);
+        awaitEach(names.transform(sideBySideInOrder(name -> manifest(name, depth), MANIFESTS_AT_ONCE, 1)), this::add);
     }
 
     private void add(ManifestFinding manifest) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -52,10 +54,10 @@ final class WalReading {
     /** Returns the results in the order of the names. */
     Flux<WalFinding> findings(Flux<StoredObject> objects) {
         int concurrency = KeyAudit.concurrency(repository);
-        return objects.flatMapSequential(
+        return objects.transform(sideBySideInOrder(
                 object -> finding(object).doOnTerminate(() -> progress.advance(object.sizeBytes())),
                 concurrency,
-                concurrency);
+                concurrency));
     }
 
     private Mono<WalFinding> finding(StoredObject object) {

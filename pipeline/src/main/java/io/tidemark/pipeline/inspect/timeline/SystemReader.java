@@ -2,6 +2,7 @@ package io.tidemark.pipeline.inspect.timeline;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -105,7 +106,7 @@ final class SystemReader {
                     .ifPresent(fork -> forks.put(timeline, fork));
         }
         times.putAll(await(Flux.fromIterable(runs())
-                .flatMapSequential(run -> readTimes(run).map(read -> Map.entry(run, read)), AT_ONCE, 1)
+                .transform(sideBySideInOrder(run -> readTimes(run).map(read -> Map.entry(run, read)), AT_ONCE, 1))
                 .collectMap(Map.Entry::getKey, Map.Entry::getValue)));
         log.unreadable().forEach((segment, why) -> doubts.add("what segment " + segment + " says: " + why));
         return shown.stream().map(this::lane).toList();

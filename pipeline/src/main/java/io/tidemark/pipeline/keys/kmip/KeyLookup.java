@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.message.attribute.Attribute;
@@ -139,7 +140,7 @@ public final class KeyLookup {
         return service.ourName()
                 .flatMap(ours -> found(criteria)
                         .flatMap(ids -> Flux.fromIterable(ids)
-                                .flatMapSequential(this::entry, AT_ONCE)
+                                .transform(sideBySideInOrder(this::entry, AT_ONCE))
                                 .collectList()
                                 .map(entries -> new Hits(
                                         entries,

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.change;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.sinks.AccessRefused;
@@ -44,11 +45,12 @@ public final class Deletion {
         awaitDone(
                 together == 1
                         ? oneByOne(listed)
-                        : listed.buffer(together).flatMap(this::together, REQUESTS_OF_MANY, 1));
+                        : listed.buffer(together).transform(sideBySide(this::together, REQUESTS_OF_MANY, 1)));
     }
 
     private Mono<Void> oneByOne(Flux<StoredObject> listed) {
-        return listed.flatMap(object -> deleting(object, List.of()), AT_ONCE).then();
+        return listed.transform(sideBySide(object -> deleting(object, List.of()), AT_ONCE))
+                .then();
     }
 
     /** If the store refuses some of the objects, or does not know such a request, single requests find out what can be deleted. */
@@ -81,7 +83,7 @@ public final class Deletion {
     /** Removes what unfinished uploads have left behind. A leftover that is found several times is removed and counted once. */
     public void discard(Flux<Leftover> found) {
         awaitDone(found.filter(leftover -> seenLeftovers.add(leftover.id()))
-                .flatMap(this::discarding, AT_ONCE)
+                .transform(sideBySide(this::discarding, AT_ONCE))
                 .onErrorResume(AccessRefused.class, why -> noted("leftovers of unfinished puts", why)));
     }
 

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.AsFoundConversion;
 import io.tidemark.pipeline.archive.AsFoundConversion.Outcome;
@@ -63,7 +64,8 @@ public final class Convert {
         for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
             try (AsFoundConversion conversion =
                     new AsFoundConversion(repository, system, principals, tool, compress, clock, events)) {
-                awaitDone(segments(repository, system).flatMap(same -> converted(conversion, same, count), AT_ONCE));
+                awaitDone(segments(repository, system)
+                        .transform(sideBySide(same -> converted(conversion, same, count), AT_ONCE)));
             }
         }
         return count.report();

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.copy;
 
+import io.tidemark.sinks.FirstFailure;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoredObject;
@@ -24,6 +25,7 @@ final class Missing {
                         Comparator.comparing(Seen::name),
                         from.list(prefix).map(object -> new Seen(object, Side.FROM)),
                         to.list(prefix).map(object -> new Seen(object, Side.TO)))
+                .onErrorMap(FirstFailure::of)
                 .bufferUntilChanged(Seen::name)
                 .mapNotNull(Missing::lacking);
     }

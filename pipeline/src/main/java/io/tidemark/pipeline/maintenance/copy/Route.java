@@ -3,6 +3,7 @@ package io.tidemark.pipeline.maintenance.copy;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.CopyReceipt;
 import io.tidemark.pipeline.catalog.Repository;
@@ -57,7 +58,7 @@ final class Route {
                 Math.min(
                         from.store().capabilities().concurrency(),
                         to.store().capabilities().concurrency()));
-        awaitDone(listed.flatMap(copy::of, atOnce, 1).doOnNext(this::count));
+        awaitDone(listed.transform(sideBySide(copy::of, atOnce, 1)).doOnNext(this::count));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -43,7 +44,7 @@ final class KnownTimelines {
     /** If a history or a time cannot be read, it counts as unknown. The policy then keeps more. */
     List<KnownTimeline> of(Inventory system) {
         return awaitList(Flux.fromIterable(system.timelines())
-                .flatMapSequential(timeline -> known(system, timeline), AT_ONCE, 1));
+                .transform(sideBySideInOrder(timeline -> known(system, timeline), AT_ONCE, 1)));
     }
 
     private Mono<KnownTimeline> known(Inventory system, Timeline timeline) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.repair;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.AsFoundConversion;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -71,7 +72,7 @@ public final class ConvertedWal {
                     repository, system, available, writer.tool(), writer.compress(), writer.clock(), events)) {
                 awaitDone(AsFoundObject.of(repository, system)
                         .filter(AsFoundObject::normal)
-                        .flatMap(object -> run.compare(conversion, object), AT_ONCE));
+                        .transform(sideBySide(object -> run.compare(conversion, object), AT_ONCE)));
             }
         }
         Remarks kept = new Remarks();

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.maintenance.repair;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectMissing;
@@ -51,7 +53,8 @@ final class Locks {
     Mono<Long> byDirectory(Flux<ObjectName> sorted) {
         return sorted.bufferUntilChanged(
                         name -> name.value().substring(0, name.value().lastIndexOf('/') + 1))
-                .flatMap(names -> names.size() < MANY ? each(Flux.fromIterable(names)) : directory(names), 2, 1)
+                .transform(sideBySide(
+                        names -> names.size() < MANY ? each(Flux.fromIterable(names)) : directory(names), 2, 1))
                 .reduce(0L, Long::sum);
     }
 
@@ -75,13 +78,13 @@ final class Locks {
     }
 
     private Mono<Long> each(Flux<ObjectName> names, Instant time) {
-        return names.flatMap(
+        return names.transform(sideBySide(
                         name -> store.retain(name, time)
                                 .thenReturn(name)
                                 .onErrorResume(
                                         error -> error instanceof AccessRefused || error instanceof ObjectMissing,
                                         why -> Mono.fromRunnable(() -> refused.add(name, why.getMessage()))),
-                        AT_ONCE)
+                        AT_ONCE))
                 .count();
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.verify;
 
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -206,7 +207,7 @@ final class ArchivedWal {
         SegmentRuns users = new SegmentRuns();
         awaitEach(
                 Flux.fromStream(() -> needed.names(size))
-                        .flatMapSequential(
+                        .transform(sideBySideInOrder(
                                 segment -> stored.find(segment)
                                         .filter(form -> captureOf(form.facts())
                                                 .filter(files::equals)
@@ -214,7 +215,7 @@ final class ArchivedWal {
                                         .map(form -> segment)
                                         .onErrorComplete(Unreadable::isAboutOneObject),
                                 STRETCH,
-                                1),
+                                1)),
                 segment -> users.add(segment, 0));
         return users.spans(size);
     }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.maintenance.verify;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.PageDigests;
@@ -192,7 +193,7 @@ final class NeededChunks implements AutoCloseable {
             StoredChunks chunks = new StoredChunks(reader, system, Map.of(needed.pack.number(), needed.pack), cpu);
             awaitEach(
                     Flux.fromIterable(layouts.keySet())
-                            .flatMapSequential(
+                            .transform(sideBySideInOrder(
                                     layout -> chunks.read(layout.place())
                                             .retryWhen(Retry.max(1)
                                                     .filter(Unreadable::isDamaged)
@@ -200,7 +201,7 @@ final class NeededChunks implements AutoCloseable {
                                             .materialize()
                                             .map(line -> Map.entry(layout, line)),
                                     LAYOUTS_AT_ONCE,
-                                    1)
+                                    1))
                             .limitRate(LAYOUTS_AT_ONCE),
                     read -> addLayout(
                             needed, read.getKey(), read.getValue(), requireNonNull(layouts.get(read.getKey()))));

@@ -4,6 +4,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
@@ -186,12 +187,12 @@ public final class Verify {
                             .takeWhile(numbered -> until == null
                                     || numbered.getT1() == 0
                                     || tools.clock().instant().isBefore(until))
-                            .flatMap(
+                            .transform(sideBySide(
                                     numbered -> sequential(() -> Map.entry(
                                             numbered.getT2(),
                                             Unit.Result.guarded(numbered.getT2().work()))),
                                     request.parallel(),
-                                    1),
+                                    1)),
                     done -> {
                         count(done.getKey(), done.getValue(), isComplete);
                         if (saved.plus(SAVE_EVERY).isBefore(tools.clock().instant())) {

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -51,11 +53,11 @@ public final class ChunkReader {
                     run.range(),
                     pack.objectLength(),
                     frames -> Flux.fromIterable(run.chunks())
-                            .flatMap(
+                            .transform(sideBySide(
                                     chunk -> expanded(name, chunk, frames, run, memory)
                                             .flatMap(plain -> use.apply(chunk, plain)
                                                     .doOnSuccess(used -> memory.giveBack(plain))),
-                                    EXPANDED_AT_ONCE)
+                                    EXPANDED_AT_ONCE))
                             .then());
         });
     }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
@@ -225,13 +226,13 @@ public final class FileRestorer {
         return Flux.fromIterable(zeros)
                 .transform(inTurn(part -> writeZeros(part, change, into)))
                 .thenMany(Flux.fromIterable(ChunkRun.of(stored.keySet(), reading.rangeBytes())))
-                .flatMap(
+                .transform(sideBySide(
                         run -> chunks.read(
                                 run,
                                 change == FileChange.NONE ? memory : ChunkMemory.ARRAYS,
                                 (chunk, bytes) -> write(file, part(stored, chunk), parts.pages(), change, bytes, into)),
                         reading.parallel(),
-                        1)
+                        1))
                 .then();
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.files;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
@@ -48,7 +50,7 @@ final class PresentPages {
         long there = Math.min((long) pages.size() * blockSize, file.found() / blockSize * blockSize);
         int window = ChunkReference.MAX_CHUNK_BYTES / blockSize * blockSize;
         return Flux.range(0, Math.toIntExact((there + window - 1) / window))
-                .flatMap(
+                .transform(sideBySide(
                         number -> Mono.fromCallable(() -> {
                                     long at = (long) number * window;
                                     ByteBuffer bytes = memory.take((int) Math.min(window, there - at));
@@ -62,7 +64,7 @@ final class PresentPages {
                                             ? Mono.just(equal(bytes, first, pages))
                                             : equalInPlain(file, bytes, first, pages, comparison);
                                 }),
-                        WINDOWS_AT_ONCE)
+                        WINDOWS_AT_ONCE))
                 .collect(BitSet::new, BitSet::or);
     }
 

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.history;
 
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -52,12 +53,12 @@ public final class SpanSearch {
         this.catalog = new CatalogReader(source);
         this.system = system;
         this.backups = awaitList(Flux.fromIterable(system.inventory().unexpired())
-                .flatMapSequential(
+                .transform(sideBySideInOrder(
                         label -> catalog.manifest(system.system(), label)
                                 .next()
                                 .ofType(Header.class)
                                 .onErrorComplete(SpanSearch::isDamage),
-                        OPEN_AT_ONCE));
+                        OPEN_AT_ONCE)));
         this.histories = system.inventory().readHistories((timeline, why) -> isDamage(why));
     }
 

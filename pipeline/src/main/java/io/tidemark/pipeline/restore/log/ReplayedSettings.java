@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.log;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.crypto.postgres.Lsn;
@@ -113,7 +114,7 @@ public final class ReplayedSettings {
             StandbySettings highest = await(segments()
                     .take(MOST_ASKED)
                     .filter(segment -> !draft.system().unarchived().has(segment))
-                    .flatMap(this::of, AT_ONCE, 1)
+                    .transform(sideBySide(this::of, AT_ONCE, 1))
                     .reduce(atBackup, StandbySettings::or));
             return new Found(highest, unknown.get() + notAsked(), damage.get());
         } catch (StoreException | TidemarkException | CryptoException unreadable) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.log;
 
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -72,7 +73,7 @@ public final class WalAsFound {
         awaitEach(
                 Flux.fromIterable(names)
                         .filter(name -> segment(name).end(size).isAfter(from))
-                        .flatMapSequential(this::look, AT_ONCE, 1),
+                        .transform(sideBySideInOrder(this::look, AT_ONCE, 1)),
                 looked -> take(looked, size));
     }
 
@@ -128,8 +129,8 @@ public final class WalAsFound {
      */
     public void requireOpen(List<WalSegmentName> needed) {
         try (AsFoundKeys keys = new AsFoundKeys(new CaptureReader(source.objects(), system), principals)) {
-            List<Closed> closed = awaitList(
-                    Flux.fromIterable(needed).flatMapSequential(segment -> closed(segment, keys), AT_ONCE, 1));
+            List<Closed> closed = awaitList(Flux.fromIterable(needed)
+                    .transform(sideBySideInOrder(segment -> closed(segment, keys), AT_ONCE, 1)));
             if (!closed.isEmpty()) {
                 throw refused(closed);
             }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
@@ -155,7 +156,7 @@ final class ClusterReader {
         return Flux.fromIterable(system.inventory().manifests().keySet())
                 .filter(label -> asked == null ? !hasExpired(system, label) : label.equals(asked))
                 .doOnNext(label -> noteExpired(system, label))
-                .flatMapSequential(label -> header(system, label), OPEN_AT_ONCE);
+                .transform(sideBySideInOrder(label -> header(system, label), OPEN_AT_ONCE));
     }
 
     private static @Nullable Tombstone tombstone(Restorable system, BackupLabel label) {
@@ -218,7 +219,7 @@ final class ClusterReader {
 
     private Mono<Map<TimelineId, StoredHistory>> histories(Restorable system) {
         return Flux.fromIterable(system.inventory().histories())
-                .flatMapSequential(timeline -> history(system, timeline), OPEN_AT_ONCE)
+                .transform(sideBySideInOrder(timeline -> history(system, timeline), OPEN_AT_ONCE))
                 .collect(HashMap::new, (all, known) -> all.put(known.history().timeline(), known));
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.pipeline.restore.scratch.ScratchServer.value;
+import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.event.Progress;
@@ -90,10 +91,10 @@ public final class Amcheck {
         String schema = server.in(database, Amcheck::install);
         Queue<Relation> left = new ConcurrentLinkedQueue<>(relations);
         List<String> findings = awaitList(Flux.range(0, sessions)
-                .flatMap(
+                .transform(sideBySide(
                         number ->
                                 sequential(() -> server.in(database, session -> work(session, schema, left, progress))),
-                        sessions)
+                        sessions))
                 .flatMapIterable(found -> found));
         if (schema.equals(OWN_SCHEMA)) {
             // The user's checks, and a copy that is kept, see the database as it was.

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.tde.replay;
 
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -75,7 +77,7 @@ public final class KeysOfReplay {
      */
     public Mono<ReplayedKeys> between(TimelineHistory history, Lsn from, Lsn end) {
         return segments(history, from, end)
-                .flatMapSequential(segment -> changes(segment, history), AT_ONCE, 1)
+                .transform(sideBySideInOrder(segment -> changes(segment, history), AT_ONCE, 1))
                 .collect(() -> new Collected(from, end), Collected::add)
                 .map(Collected::result);
     }
