@@ -42,7 +42,10 @@ final class RewrittenWalTest {
                     byte[] second = rewritten(SEGMENTS.get(1), made.get(1));
                     Path pgWal = scratch.readable(where);
                     scratch.readableFile(where + "/" + SEGMENTS.get(0), first);
-                    scratch.readableFile(where + "/" + SEGMENTS.get(1), second);
+                    // pg_waldump takes the segment size from whichever file it finds first, so none may be empty.
+                    if (second.length > 0) {
+                        scratch.readableFile(where + "/" + SEGMENTS.get(1), second);
+                    }
 
                     List<WaldumpLine> dump = Waldump.ofFirstTimeline(programs, waldump, pgWal, new Lsn(first.length));
 

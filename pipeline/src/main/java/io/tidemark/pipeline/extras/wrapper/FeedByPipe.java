@@ -76,6 +76,12 @@ final class FeedByPipe implements ArchiveWrapper.Feeding {
         // While this reading end is open, writing does not fail if the command ends early.
         InputStream rest = pipe.otherEnd();
         ownEnd = rest;
+        if (closed) {
+            // close() may have missed this reading end, and writing would then wait for ever.
+            out.close();
+            close();
+            return;
+        }
         pipe.removeName();
         CompletableFuture<@Nullable Void> written = content.doOnNext(buffer -> StreamOutput.write(buffer, out))
                 .then()

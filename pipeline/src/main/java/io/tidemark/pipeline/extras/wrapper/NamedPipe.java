@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +67,7 @@ final class NamedPipe {
     /** Deletes the pipe's name, after both processes have opened it. */
     synchronized void removeName() throws IOException {
         opened = true;
-        directory.thaw();
-        Files.delete(path);
-        directory.freeze();
+        directory.remove(path);
         if (standIn != null) {
             standIn.close();
             standIn = null;

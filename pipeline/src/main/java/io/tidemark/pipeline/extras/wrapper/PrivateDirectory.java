@@ -44,12 +44,19 @@ final class PrivateDirectory implements AutoCloseable {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r-x------"));
     }
 
-    void thaw() throws IOException {
+    /** Deletes a file of the frozen directory. After a cancellation, another thread may close the directory at the same time. */
+    synchronized void remove(Path file) throws IOException {
+        thaw();
+        Files.delete(file);
+        freeze();
+    }
+
+    private void thaw() throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         if (Files.exists(path)) {
             thaw();
             removeContent(path);
