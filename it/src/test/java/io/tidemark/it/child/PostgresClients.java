@@ -35,6 +35,20 @@ public final class PostgresClients {
                         new TestAbortedException("needs psql and pg_dump, or micromamba, which fetches " + PACKAGE));
     }
 
+    /**
+     * Installs all programs of a major version, with {@code pg_upgrade}, in a directory that must not be moved afterwards.
+     *
+     * @throws TestAbortedException if they cannot be installed
+     */
+    public static void install(int major, Path home) {
+        KeptDirectory log = new KeptDirectory("postgresql");
+        if (!CondaEnvironment.make(log, home, home.resolveSibling("packages"), "postgresql=" + major)) {
+            System.out.println(log.lastLog());
+            ScratchDirectory.delete(home);
+            throw new TestAbortedException("needs micromamba, which fetches pg_upgrade with postgresql=" + major);
+        }
+    }
+
     private static boolean fetched(ScratchDirectory scratch, Path home) {
         KeptDirectory log = new KeptDirectory("postgresql");
         Path packages = scratch.root().resolve("packages");

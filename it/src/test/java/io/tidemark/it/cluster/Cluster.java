@@ -40,17 +40,18 @@ import org.jspecify.annotations.Nullable;
 public final class Cluster implements AutoCloseable {
     public static final int NEWEST = 19;
 
-    private static final String PASSWORD = "scratch";
+    static final String PASSWORD = "scratch";
     private static final Pattern LABEL = Pattern.compile("(?m)^backup ([0-9]{8}T[0-9]{6}Z-[0-9a-f]{6})$");
     private static final Pattern ROOT = Pattern.compile("\\broot: ([0-9a-f]{32})\\b");
 
     private final TestEnvironment environment;
-    private final int major;
+
     private final String name;
     private final Path directory;
     private final List<String> repositories;
     private final Map<String, String> buckets = new LinkedHashMap<>();
     private final List<PostgresServer> servers = new ArrayList<>();
+    private int major;
     private Programs programs;
     private Product product;
     private String root = "";
@@ -413,7 +414,7 @@ public final class Cluster implements AutoCloseable {
         if (!Effort.atLeast(2) && options.stream().noneMatch(option -> option.startsWith("--wal-segsize"))) {
             options.add("--wal-segsize=4");
         }
-        environment.templates().initialize(server, postgres(), directory.resolve("password"), options);
+        environment.templates().initialize(server, postgres(major), directory.resolve("password"), options);
         Map<String, String> all = new LinkedHashMap<>(Map.of(
                 "archive_mode", "on",
                 "archive_command", product.archiveCommand(),
@@ -447,16 +448,43 @@ public final class Cluster implements AutoCloseable {
         return server;
     }
 
-    /** Returns a server for a data directory of this cluster. */
+    /** Returns a server for a data directory of this cluster. After an upgrade, the directory decides on the version. */
     public PostgresServer serverOn(String data) {
         PostgresServer server = new PostgresServer(
-                programs, postgres(), directory.resolve(data), directory.resolve("log/" + data + ".log"), PASSWORD);
+                programs,
+                postgres(majorOf(data)),
+                directory.resolve(data),
+                directory.resolve("log/" + data + ".log"),
+                PASSWORD);
         servers.add(server);
         return server;
     }
 
-    private Path postgres() {
-        return tde == null ? environment.postgres(major) : tde.installation();
+    private int majorOf(String data) {
+        try {
+            return Integer.parseInt(Files.readString(directory.resolve(data).resolve("PG_VERSION"))
+                    .strip());
+        } catch (IOException | NumberFormatException notMadeYet) {
+            return major;
+        }
+    }
+
+    /** Returns the major version that production runs now. */
+    public int major() {
+        return major;
+    }
+
+    void major(int version) {
+        major = version;
+    }
+
+    /** Returns the installation whose programs run this cluster's servers of a major version. */
+    public Path postgres(int version) {
+        return tde == null ? environment.postgres(version) : tde.installation();
+    }
+
+    TestEnvironment environment() {
+        return environment;
     }
 
     /** Runs {@code tidemark backup} on the data directory of the stopped server. */

@@ -2,6 +2,7 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.child.PostgresClients;
 import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
@@ -129,6 +130,17 @@ final class SharedInstallation implements AutoCloseable {
                 Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rwxr-xr-x"));
                 PostgresArchive.in(archive(major)).unpackInto(unfinished);
                 Files.move(unfinished, programs);
+            }
+            return programs;
+        });
+    }
+
+    /** Returns an installation of a major version that also has pg_upgrade and the programs that it calls. */
+    Path wholePostgres(int major) {
+        Path programs = place.resolve("whole-postgresql-" + major);
+        return exclusively(lockFile, () -> {
+            if (!Files.exists(programs)) {
+                PostgresClients.install(major, programs);
             }
             return programs;
         });

@@ -84,6 +84,11 @@ public final class TestEnvironment {
         return shared.postgres(major);
     }
 
+    /** Returns an installation of a major version, up to {@link MajorUpgrade#NEWEST}, that also has pg_upgrade and the clients. */
+    public Path wholePostgres(int major) {
+        return shared.wholePostgres(major);
+    }
+
     /** Returns a name for a cluster's directory that no other test of this process uses. */
     public synchronized String nextName() {
         clusters++;
