@@ -11,7 +11,13 @@ import java.util.regex.Pattern;
  * @param needed how many of the standbys must confirm a commit
  * @param names in lower case, because PostgreSQL ignores the case
  */
-public record SynchronousStandbys(int needed, List<String> names) {
+public record SynchronousStandbys(Method method, int needed, List<String> names) {
+    /** Whether commits wait for the standbys that come first in the list, or for any of them. */
+    public enum Method {
+        FIRST,
+        ANY
+    }
+
     private static final Pattern WITH_NUMBER =
             Pattern.compile("(?is)\\s*(?:(?:any|first)\\s*)?([0-9]{1,9})\\s*\\((.*)\\)\\s*");
     private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s,]+");
@@ -30,12 +36,28 @@ public record SynchronousStandbys(int needed, List<String> names) {
                         name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .toList();
-        return new SynchronousStandbys(hasNumber ? Integer.parseInt(numbered.group(1)) : 1, names);
+        return new SynchronousStandbys(
+                hasNumber && setting.strip().toLowerCase(Locale.ROOT).startsWith("any") ? Method.ANY : Method.FIRST,
+                hasNumber ? Integer.parseInt(numbered.group(1)) : 1,
+                names);
     }
 
     /** Whether a commit may wait for the standby of this name. */
     public boolean includes(String name) {
-        return names.contains(name) || names.contains("*");
+        return place(name) < names.size();
+    }
+
+    /** Returns the index of the first entry that matches a standby, or the length of the list if none does. */
+    public int place(String name) {
+        String lower = name.toLowerCase(Locale.ROOT);
+        return (int) names.stream()
+                .takeWhile(entry -> !entry.equals(lower) && !entry.equals("*"))
+                .count();
+    }
+
+    /** Whether a standby has its place by its own name, and not by {@code *}. */
+    public boolean asksFor(String name) {
+        return includes(name) && !names.get(place(name)).equals("*");
     }
 
     /** Whether no other standby can confirm a commit in its place. */

@@ -95,12 +95,36 @@ public final class WalStream {
 
     /** Tells the server that all WAL before a position is durable. The slot advances, and commits that wait for it return. */
     public void report(Lsn durable, Instant now) {
-        send(new FrontendMessage.StandbyStatus(durable, now, /* wantsReply= */ false));
+        send(new FrontendMessage.StandbyStatus(durable, durable, durable, now, /* wantsReply= */ false));
     }
 
     /** Does the same, and asks for an answer. */
     public void ping(Lsn durable, Instant now) {
-        send(new FrontendMessage.StandbyStatus(durable, now, /* wantsReply= */ true));
+        send(new FrontendMessage.StandbyStatus(durable, durable, durable, now, /* wantsReply= */ true));
+    }
+
+    /**
+     * Tells the server what is written, but no flush position, and asks for an answer. The server never makes such a client its synchronous
+     * standby, and does not advance its slot.
+     */
+    public void pingAside(Lsn written, Instant now) {
+        send(aside(written, now));
+    }
+
+    /**
+     * Advances the slot, and then does the same as {@link #pingAside}. The client may be the synchronous standby for that instant, so commits up
+     * to {@code flushed} and {@code applied} may return.
+     */
+    public void advanceAside(Lsn written, Lsn flushed, Lsn applied, Instant now) {
+        // The server would skip an invalid position when it looks for the lowest one of its standbys.
+        send(new FrontendMessage.StandbyStatusPair(
+                new FrontendMessage.StandbyStatus(
+                        flushed, flushed, applied.isValid() ? applied : new Lsn(1), now, /* wantsReply= */ false),
+                aside(written, now)));
+    }
+
+    private static FrontendMessage.StandbyStatus aside(Lsn written, Instant now) {
+        return new FrontendMessage.StandbyStatus(written, Lsn.INVALID, Lsn.INVALID, now, /* wantsReply= */ true);
     }
 
     private void send(FrontendMessage message) {

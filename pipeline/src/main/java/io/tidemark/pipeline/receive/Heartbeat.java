@@ -15,6 +15,7 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Shows a supervisor that a receiver does not hang: it sets the modification time of a file again and again, as long as the receiver's next
  * step is not overdue. A receiver that waits for a server or a store is not overdue, because each such wait has a shorter limit of its own.
+ * A receiver that reaches both and still cannot stream has no heartbeat.
  */
 public final class Heartbeat implements AutoCloseable {
     /** A stream sends a ping every 5 s, and gives up a piece after 30 s. One batch of messages can make a few pieces. */
@@ -27,6 +28,7 @@ public final class Heartbeat implements AutoCloseable {
     private final Scheduler timer;
     private final Disposable.Swap beating = Disposables.swap();
     private volatile long due;
+    private volatile boolean isSuspended;
 
     /** Makes a heartbeat that writes no file yet. */
     public Heartbeat(Scheduler timer) {
@@ -56,8 +58,17 @@ public final class Heartbeat implements AutoCloseable {
         due = nanos() + limit.toNanos();
     }
 
+    /** Lets the file get old, whatever steps the receiver makes. */
+    void suspend() {
+        isSuspended = true;
+    }
+
+    void resume() {
+        isSuspended = false;
+    }
+
     private void beat(Path file) {
-        if (nanos() - due > 0) {
+        if (isSuspended || nanos() - due > 0) {
             return;
         }
         try {

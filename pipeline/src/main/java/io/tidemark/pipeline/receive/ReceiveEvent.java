@@ -12,8 +12,8 @@ final class ReceiveEvent {
             "TM-RCV-003", Severity.INFO, "every host is a standby, so the receiver waits for a promotion");
     static final EventKind SLOT_CREATED = new EventKind(
             "TM-RCV-004", Severity.INFO, "the replication slot was created; drop it if you stop streaming for good");
-    static final EventKind SLOT_LOST =
-            new EventKind("TM-RCV-005", Severity.WARN, "the replication slot kept no WAL, so it is created anew");
+    static final EventKind SLOT_LOST = new EventKind(
+            "TM-RCV-005", Severity.WARN, "the replication slot was invalidated or kept no WAL, so it is created anew");
     static final EventKind WAL_REMOVED = new EventKind(
             "TM-RCV-006", Severity.WARN, "the server no longer has a segment that is neither archived nor streamed");
     static final EventKind NOT_SYNCHRONOUS = new EventKind(
@@ -24,10 +24,16 @@ final class ReceiveEvent {
             "TM-RCV-008",
             Severity.INFO,
             "the receiver may not delete the pieces of archived segments, so expire must do that");
-    static final EventKind SLOW_COMMITS = new EventKind(
+    static final EventKind COMMITS_WAIT = new EventKind(
             "TM-RCV-009",
             Severity.WARN,
-            "synchronous_standby_names includes a receiver that is not synchronous, so commits may wait for its interval");
+            "commits wait for a receiver that is not synchronous, because of synchronous_standby_names, so it stores WAL at once");
+    static final EventKind YIELDING =
+            new EventKind("TM-RCV-012", Severity.INFO, "the receiver leaves commits to the other synchronous standbys");
+    static final EventKind STANDBYS_UNKNOWN = new EventKind(
+            "TM-RCV-013",
+            Severity.WARN,
+            "the receiver has no SQL session to see the other standbys, so it may confirm commits in their place");
 
     private ReceiveEvent() {}
 }

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.Standbys;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.StoreException;
 import java.time.Clock;
@@ -96,6 +97,11 @@ public final class Receiver {
                 throw failures.get(0);
             }
             report(failures);
+            if (failures.stream().allMatch(Receiver::isAnOutage)) {
+                tools.heartbeat().resume();
+            } else {
+                tools.heartbeat().suspend();
+            }
             awaitDone(Mono.delay(rounds++ < QUICK_ROUNDS ? SHORT_PAUSE : LONG_PAUSE, tools.timer()));
         }
     }
@@ -130,16 +136,18 @@ public final class Receiver {
         PostgresConnection server = await(client.connect(host, SessionMode.STREAMING));
         try {
             if (!Primary.isStandby(server)) {
-                streamFrom(server);
+                streamFrom(server, host.forReceiver(host.hosts().get(0), Standbys.WATCHER + rules.slot()));
             }
         } finally {
             awaitCleanUp(CLOSING, server.close());
         }
     }
 
-    private void streamFrom(PostgresConnection server) {
-        try (Targets targets = Targets.open(repositories)) {
-            StreamSession session = new StreamSession(Primary.of(server, targets, tools), targets, rules, tools);
+    private void streamFrom(PostgresConnection server, ConnectionSettings watcher) {
+        try (Targets targets = Targets.open(repositories);
+                StandbyWatch standbys = new StandbyWatch(mode -> client.connect(watcher, mode), rules, tools)) {
+            StreamSession session =
+                    new StreamSession(Primary.of(server, targets, tools), targets, standbys, rules, tools);
             try {
                 session.run();
             } finally {
@@ -162,6 +170,15 @@ public final class Receiver {
         }
         return !(failure instanceof StoreException store && store.isTransient()
                 || failure instanceof TidemarkException ours && ours.isTransient());
+    }
+
+    /** Whether a server or a store is away. Classes 08 and 57 are a lost connection, and a server that starts or stops. */
+    static boolean isAnOutage(RuntimeException failure) {
+        return failure instanceof PostgresFailed refused
+                ? refused.sqlState()
+                        .map(state -> state.startsWith("08") || state.startsWith("57"))
+                        .orElse(true)
+                : !needsAPerson(failure);
     }
 
     private void report(List<RuntimeException> failures) {

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.postgres.WalStream;
 import io.tidemark.sinks.StoreException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -30,6 +31,8 @@ import reactor.core.publisher.Mono;
 /** Streams from one primary until the connection ends, a repository fails, or the server turns out to be stale. One use. */
 final class StreamSession {
     private static final String WAL_REMOVED = "58P01";
+    /** The answer of PostgreSQL 18 and later for an invalidated slot, whatever the reason. Such a slot may still show a position. */
+    private static final String SLOT_INVALIDATED = "55000";
 
     /** A message has up to 128 KiB. As many wait in memory, and after that the server waits. */
     private static final int MESSAGES_AHEAD = 64;
@@ -40,16 +43,23 @@ final class StreamSession {
 
     private final Primary primary;
     private final Targets targets;
+    private final StandbyWatch standbys;
     private final ReceiveRules rules;
     private final Receiver.Tools tools;
     private final StartSearch search;
     private boolean hasBegun;
     private long nextPiece;
     private long nextPing;
+    private boolean hasRenewedSlot;
+    /** The positions that the server was told last. */
+    private Lsn flushed = Lsn.INVALID;
 
-    StreamSession(Primary primary, Targets targets, ReceiveRules rules, Receiver.Tools tools) {
+    private Lsn applied = Lsn.INVALID;
+
+    StreamSession(Primary primary, Targets targets, StandbyWatch standbys, ReceiveRules rules, Receiver.Tools tools) {
         this.primary = primary;
         this.targets = targets;
+        this.standbys = standbys;
         this.rules = rules;
         this.tools = tools;
         this.search = new StartSearch(primary, targets);
@@ -65,9 +75,12 @@ final class StreamSession {
     /** Ends only by a failure. */
     void run() {
         Lsn next = search.firstLacking(slotPosition());
-        warnOfCommits();
+        lookAtCommits();
         while (true) {
             try (PieceWriter writer = new PieceWriter(primary, targets, tools, search.in(next))) {
+                // The search may have taken long. Servers before PostgreSQL 18 would stream from a slot that was
+                // invalidated meanwhile.
+                var unused = slotPosition();
                 Lsn end = stream(primary.segmentAt(next).timeline(), writer);
                 tools.heartbeat().nextStepWithin(Heartbeat.WHILE_CONNECTING);
                 next = search.firstLackingFrom(end);
@@ -80,10 +93,11 @@ final class StreamSession {
         Optional<ReplicationSlot> slot = await(connection.readReplicationSlot(rules.slot()));
         if (slot.map(ReplicationSlot::restart).isEmpty()) {
             if (slot.isPresent()) {
-                awaitDone(connection.dropReplicationSlot(rules.slot()));
+                renewSlot();
+            } else {
+                awaitDone(connection.createReplicationSlot(rules.slot()));
+                tools.events().report(event(ReceiveEvent.SLOT_CREATED));
             }
-            awaitDone(connection.createReplicationSlot(rules.slot()));
-            tools.events().report(event(slot.isPresent() ? ReceiveEvent.SLOT_LOST : ReceiveEvent.SLOT_CREATED));
             slot = await(connection.readReplicationSlot(rules.slot()));
         }
         return slot.map(ReplicationSlot::restart)
@@ -91,18 +105,20 @@ final class StreamSession {
                 .orElse(primary.flushed());
     }
 
-    private void warnOfCommits() {
-        SynchronousStandbys standbys =
+    private void renewSlot() {
+        awaitDone(primary.connection().dropReplicationSlot(rules.slot()));
+        awaitDone(primary.connection().createReplicationSlot(rules.slot()));
+        hasRenewedSlot = true;
+        tools.events().report(event(ReceiveEvent.SLOT_LOST));
+    }
+
+    private void lookAtCommits() {
+        SynchronousStandbys setting =
                 SynchronousStandbys.parse(await(primary.connection().show("synchronous_standby_names")));
-        if (rules.commits() == ReceiveRules.Commits.WAIT
-                ? !standbys.demands(rules.slot())
-                : standbys.includes(rules.slot())) {
-            tools.events()
-                    .report(event(
-                            rules.commits() == ReceiveRules.Commits.WAIT
-                                    ? ReceiveEvent.NOT_SYNCHRONOUS
-                                    : ReceiveEvent.SLOW_COMMITS));
+        if (rules.commits() == ReceiveRules.Commits.WAIT && !setting.demands(rules.slot())) {
+            tools.events().report(event(ReceiveEvent.NOT_SYNCHRONOUS));
         }
+        standbys.begin(setting);
     }
 
     /** Streams one timeline, and returns the start of the segment to go on with. */
@@ -124,6 +140,10 @@ final class StreamSession {
             // These may be the last commits of a server that is lost.
             writer.store();
             Lsn segment = writer.stored().alignedDown(segmentBytes);
+            if (ended.sqlState().filter(SLOT_INVALIDATED::equals).isPresent() && !hasRenewedSlot) {
+                renewSlot();
+                return segment;
+            }
             if (ended.sqlState().filter(WAL_REMOVED::equals).isEmpty()
                     || !segment.isBefore(primary.flushed().alignedDown(segmentBytes))) {
                 throw ended;
@@ -140,7 +160,8 @@ final class StreamSession {
     /** Returns how long the server may be waited for. */
     private Duration untilDue(PieceWriter writer) {
         long now = nanos();
-        return Duration.ofNanos(Math.min(nextPing - now, writer.hasUnstored() ? nextPiece - now : Long.MAX_VALUE));
+        long own = Math.min(nextPing - now, writer.hasUnstored() ? nextPiece - now : Long.MAX_VALUE);
+        return Duration.ofNanos(Math.min(own, standbys.untilDue(writer.received())));
     }
 
     private void take(List<WalStream.Message> messages, @Nullable Lsn end, WalStream stream, PieceWriter writer) {
@@ -153,30 +174,63 @@ final class StreamSession {
                     end == null ? wal : wal.limit((int) Math.min(wal.limit(), end.distanceFrom(writer.received()))));
             isAsked |= message.wantsReply();
         }
+        CommitRole role = standbys.role();
+        if (standbys.untilDue(writer.received()) <= 0) {
+            standbys.look(writer.received());
+        }
         long now = nanos();
-        if (writer.hasUnstored() && (rules.commits() == ReceiveRules.Commits.WAIT || isAsked || now - nextPiece >= 0)) {
+        boolean mayBeAwaited = role == CommitRole.CONFIRMS || standbys.role() == CommitRole.CONFIRMS;
+        if (writer.hasUnstored() && (mayBeAwaited || isAsked || now - nextPiece >= 0)) {
             nextPiece = now + rules.interval().toNanos();
             writer.store();
         }
-        confirm(stream, writer, isAsked || writer.stored().isAfter(before));
+        if (writer.stored().isAfter(flushed)) {
+            standbys.lookBeforeConfirming(writer.received());
+        }
+        confirm(stream, writer, isAsked || writer.stored().isAfter(before) || standbys.role() != role);
     }
 
     /** Nothing is confirmed before the server has shown that the stored pieces are its own WAL. */
     private void confirm(WalStream stream, PieceWriter writer, boolean isWanted) {
         boolean isCompared = !writer.received().isBefore(writer.stored());
         Lsn durable = isCompared ? writer.stored() : Lsn.INVALID;
-        if (nanos() - nextPing >= 0) {
+        boolean isPingDue = nanos() - nextPing >= 0;
+        if (isPingDue) {
             nextPing = nanos() + PING_EVERY.toNanos();
-            stream.ping(durable, tools.clock().instant());
-        } else if (isWanted || isCompared && !hasBegun) {
-            stream.report(durable, tools.clock().instant());
+        }
+        boolean isDue = isPingDue || isWanted || isCompared && !hasBegun;
+        if (standbys.role() == CommitRole.YIELDS) {
+            confirmAside(stream, durable, isDue);
+        } else if (isDue) {
+            flushed = durable;
+            applied = durable;
+            if (isPingDue) {
+                stream.ping(durable, tools.clock().instant());
+            } else {
+                stream.report(durable, tools.clock().instant());
+            }
         }
         if (isCompared && stream.isCopying() && !hasBegun) {
             hasBegun = true;
+            tools.heartbeat().resume();
             tools.events()
                     .report(event(ReceiveEvent.STREAMING)
                             .with("timeline", primary.history().timeline().number())
                             .with("from", writer.stored()));
+        }
+    }
+
+    /** Advances the slot only over WAL that the other standbys have too, so that no commit returns because of the receiver. */
+    private void confirmAside(WalStream stream, Lsn durable, boolean isDue) {
+        Lsn allFlushed = Collections.min(List.of(durable, standbys.flushed()));
+        Lsn allApplied = Collections.min(List.of(allFlushed, standbys.applied()));
+        if (stream.isCopying()
+                && (allFlushed.isAfter(flushed) || allFlushed.equals(flushed) && allApplied.isAfter(applied))) {
+            flushed = allFlushed;
+            applied = allApplied;
+            stream.advanceAside(durable, flushed, applied, tools.clock().instant());
+        } else if (isDue) {
+            stream.pingAside(durable, tools.clock().instant());
         }
     }
 

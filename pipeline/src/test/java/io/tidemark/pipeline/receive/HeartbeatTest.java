@@ -3,11 +3,14 @@ package io.tidemark.pipeline.receive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,5 +57,27 @@ final class HeartbeatTest {
         time.advanceTimeBy(passing);
         return Duration.ofMillis(time.now(TimeUnit.MILLISECONDS)
                 - Files.getLastModifiedTime(file).toMillis());
+    }
+
+    @Test
+    void file_getsOldWhileTheReceiverIsRefused_howeverOftenItTries() throws IOException {
+        assertThat(Receiver.isAnOutage(new PostgresFailed("connection refused")))
+                .isTrue();
+        assertThat(Receiver.isAnOutage(new PostgresFailed("starting up", null, "57P03", List.of(), null)))
+                .isTrue();
+        assertThat(Receiver.isAnOutage(new PostgresFailed("invalidated", null, "55000", List.of(), null)))
+                .isFalse();
+        assertThat(Receiver.isAnOutage(new RefusedForSafety("stale primary", "stop it")))
+                .isFalse();
+        Path file = directory.resolve("heartbeat");
+        try (Heartbeat heartbeat = new Heartbeat(time)) {
+            heartbeat.showIn(file);
+            heartbeat.suspend();
+            heartbeat.nextStepWithin(Heartbeat.WHILE_CONNECTING);
+            assertThat(ageAfter(Duration.ofMinutes(2), file)).isEqualTo(Duration.ofMinutes(2));
+
+            heartbeat.resume();
+            assertThat(ageAfter(Duration.ofMinutes(1), file)).isZero();
+        }
     }
 }

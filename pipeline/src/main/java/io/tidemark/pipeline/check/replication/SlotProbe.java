@@ -28,7 +28,7 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                                     ELSE pg_catalog.pg_current_wal_lsn() END - restart_lsn)::bigint AS retained
             FROM pg_catalog.pg_replication_slots WHERE NOT temporary ORDER BY slot_name""";
 
-    /** @param isLost whether the server has removed WAL that the slot should have kept */
+    /** @param isLost whether the server has invalidated the slot, for any reason */
     record Slot(String name, boolean isActive, boolean isLost, long retainedBytes) {}
 
     @Override
@@ -63,7 +63,7 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
         if (state.number("max_slot_wal_keep_size").orElse(0) < 0) {
             long usual = state.number("max_wal_size").orElse(0) << 20;
             slots.stream()
-                    .filter(slot -> slot.equals(ours) || slot.retainedBytes() > usual)
+                    .filter(slot -> slot.equals(ours) || !slot.isLost() && slot.retainedBytes() > usual)
                     .map(SlotProbe::unlimited)
                     .forEach(findings::add);
         }
@@ -82,6 +82,9 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                 "no receiver streams WAL through slot \"" + receive.slot()
                         + "\", so a lost server would cost the commits of its last segment",
                 "start tidemark receive or the service, and read its log"
+                        + (slot != null && slot.isLost()
+                                ? ". The server has invalidated the slot, and the receiver creates it anew"
+                                : "")
                         + (slot == null
                                 ? ""
                                 : ". If you have stopped streaming for good: SELECT pg_drop_replication_slot('"

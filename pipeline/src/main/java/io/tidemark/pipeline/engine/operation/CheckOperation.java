@@ -19,6 +19,7 @@ import io.tidemark.pipeline.check.recovery.LockProbe;
 import io.tidemark.pipeline.check.recovery.RecoveryProbe;
 import io.tidemark.pipeline.check.recovery.RivalsProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
+import io.tidemark.pipeline.check.replication.StandbyProbe;
 import io.tidemark.pipeline.check.replication.SynchronousProbe;
 import io.tidemark.pipeline.check.server.ArchiverProbe;
 import io.tidemark.pipeline.check.server.ConnectionProbe;
@@ -111,6 +112,10 @@ public final class CheckOperation {
                     SynchronousProbe.NAME,
                     new SynchronousProbe(
                             access, state.server(), cluster.receive().slot(), repositories, mode));
+        } else {
+            run.add(
+                    SynchronousProbe.NAME,
+                    new StandbyProbe(access, state.server(), cluster.receive().slot()));
         }
         Duration left = deadline.minus(MARGIN);
         Duration patience = left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.postgres.message;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -98,15 +99,24 @@ public sealed interface FrontendMessage {
      *
      * @param wantsReply whether the server should answer at once, which shows that it is alive
      */
-    record StandbyStatus(Lsn durable, Instant now, boolean wantsReply) implements FrontendMessage {
+    record StandbyStatus(Lsn written, Lsn flushed, Lsn applied, Instant now, boolean wantsReply)
+            implements FrontendMessage {
         private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
         @Override
         public ByteBuf encode(ByteBufAllocator allocator) {
             ByteBuf out = allocator.buffer().writeByte('d').writeInt(0).writeByte('r');
-            out.writeLong(durable.value()).writeLong(durable.value()).writeLong(durable.value());
+            out.writeLong(written.value()).writeLong(flushed.value()).writeLong(applied.value());
             return withLength(
                     out.writeLong(ChronoUnit.MILLIS.between(EPOCH, now) * 1000).writeBoolean(wantsReply), 1);
+        }
+    }
+
+    /** Two reports in one write, so that the server reads the second one right after the first. */
+    record StandbyStatusPair(StandbyStatus first, StandbyStatus second) implements FrontendMessage {
+        @Override
+        public ByteBuf encode(ByteBufAllocator allocator) {
+            return Unpooled.wrappedBuffer(first.encode(allocator), second.encode(allocator));
         }
     }
 
