@@ -55,6 +55,11 @@ public abstract class ForwardingStore implements ObjectStore {
     }
 
     @Override
+    public boolean listsFromAnyName() {
+        return store.listsFromAnyName();
+    }
+
+    @Override
     public Mono<Void> delete(ObjectName name) {
         return store.delete(name);
     }

@@ -99,6 +99,11 @@ public interface ObjectStore {
         return list(prefix).skipWhile(found -> found.name().value().compareTo(after) <= 0);
     }
 
+    /** False if {@link #list(String, String)} costs requests for the earlier names in the directory of {@code after}. */
+    default boolean listsFromAnyName() {
+        return true;
+    }
+
     /**
      * Deletes an object durably. Does nothing if there is none.
      *

@@ -2,6 +2,8 @@ package io.tidemark.sinks.azure;
 
 import com.azure.core.http.HttpHeaderName;
 import com.azure.core.http.HttpPipelineBuilder;
+import com.azure.core.http.rest.PagedFlux;
+import com.azure.core.http.rest.PagedResponse;
 import com.azure.storage.blob.BlobContainerAsyncClient;
 import com.azure.storage.blob.BlobContainerClientBuilder;
 import com.azure.storage.blob.BlobServiceVersion;
@@ -22,8 +24,11 @@ import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudTools;
 import io.tidemark.sinks.upload.PartPlan;
 import io.tidemark.sinks.upload.Upload;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -117,16 +122,40 @@ public final class AzureBlobs implements CloudService {
 
     /** This version of the service cannot begin a listing at a name. */
     @Override
+    public boolean listsFromAnyName() {
+        return false;
+    }
+
+    @Override
     public Mono<Page> list(String prefix, String from, @Nullable String token) {
         return page(prefix, token, PAGE);
     }
 
+    /** The SDK returns the blobs of a page before its directories. */
+    @Override
+    public Mono<Page> listLevel(String prefix, @Nullable String token) {
+        return page(prefix, () -> {
+                    PagedFlux<BlobItem> level = container.listBlobsByHierarchy(
+                            "/", new ListBlobsOptions().setPrefix(prefix).setMaxResultsPerPage(PAGE));
+                    return token == null ? level.byPage() : level.byPage(token);
+                })
+                .map(page -> new Page(
+                        page.entries().stream()
+                                .sorted(Comparator.comparing(Entry::key))
+                                .toList(),
+                        page.next()));
+    }
+
     private Mono<Page> page(String prefix, @Nullable String token, int most) {
-        return Mono.defer(() -> container
+        return page(
+                prefix,
+                () -> container
                         .listBlobs(new ListBlobsOptions().setPrefix(prefix).setMaxResultsPerPage(most), token)
-                        .byPage()
-                        .take(1)
-                        .single())
+                        .byPage());
+    }
+
+    private Mono<Page> page(String prefix, Supplier<Flux<PagedResponse<BlobItem>>> pages) {
+        return Mono.defer(() -> pages.get().take(1).single())
                 .map(page -> {
                     // Any other server's "200 OK" would look like an empty container.
                     if (page.getHeaders().getValue(HttpHeaderName.X_MS_REQUEST_ID) == null) {
@@ -142,6 +171,9 @@ public final class AzureBlobs implements CloudService {
     }
 
     private static Entry entry(BlobItem item) {
+        if (Boolean.TRUE.equals(item.isPrefix())) {
+            return new Entry(item.getName(), 0, Instant.EPOCH);
+        }
         return new Entry(
                 item.getName(),
                 item.getProperties().getContentLength(),

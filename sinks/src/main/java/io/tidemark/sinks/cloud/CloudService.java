@@ -33,6 +33,16 @@ public interface CloudService {
      */
     Mono<Page> list(String prefix, String from, @Nullable String token);
 
+    /** Whether {@link #list} leaves out the keys before {@code from}. */
+    default boolean listsFromAnyName() {
+        return true;
+    }
+
+    /** Lists as {@link #list} does, but may show all keys with a slash after the prefix as one entry that ends with that slash. */
+    default Mono<Page> listLevel(String prefix, @Nullable String token) {
+        return list(prefix, "", token);
+    }
+
     Mono<Void> delete(String key);
 
     /** See {@link io.tidemark.sinks.ObjectStore#lifecycle}. */

@@ -1,10 +1,13 @@
 package io.tidemark.sinks.cloud;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.InvalidName;
+import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.LockRule;
@@ -25,6 +28,7 @@ import io.tidemark.sinks.upload.Upload;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -37,14 +41,14 @@ import reactor.core.publisher.SynchronousSink;
  * <p>It has no leftovers: both services delete the parts of an unfinished upload after a week. Google does not list them, and on Azure only
  * the deletion of the blob would remove them, which could hit an object that another writer has just completed.
  */
-final class CloudStore implements ObjectStore {
+public final class CloudStore implements ObjectStore {
     private static final int CONCURRENCY = 16;
     private final CloudService service;
     private final CloudSettings settings;
     private final String root;
     private final StoreCapabilities capabilities;
 
-    CloudStore(CloudService service, CloudSettings settings, String root) {
+    public CloudStore(CloudService service, CloudSettings settings, String root) {
         this.service = service;
         this.settings = settings;
         this.root = root;
@@ -160,14 +164,41 @@ final class CloudStore implements ObjectStore {
             ObjectName.requirePrefix(prefix);
             String from = after.isEmpty() ? "" : root + after;
             AtomicReference<String> last = new AtomicReference<>("");
-            return service.list(root + prefix, from, null)
-                    .expand(page -> page.next() == null || page.next().isEmpty()
-                            ? Mono.empty()
-                            : service.list(root + prefix, from, page.next()))
-                    .concatMapIterable(CloudService.Page::entries, 1)
-                    .<StoredObject>handle((entry, sink) -> listed(entry, last, sink))
+            Flux<Entry> entries = service.listsFromAnyName() || after.compareTo(prefix) <= 0
+                    ? flat(service.list(root + prefix, from, null), root + prefix, from)
+                    : byDirectory(service.listLevel(root + prefix, null), root + prefix, from);
+            return entries.<StoredObject>handle((entry, sink) -> listed(entry, last, sink))
                     .skipWhile(found -> found.name().value().compareTo(after) <= 0);
         });
+    }
+
+    private Flux<Entry> flat(Mono<CloudService.Page> first, String prefix, String from) {
+        return entries(first, token -> service.list(prefix, from, token));
+    }
+
+    /** Skips the directories before a key, for a service that cannot begin a listing there. */
+    private Flux<Entry> byDirectory(Mono<CloudService.Page> first, String prefix, String from) {
+        return entries(first, token -> service.listLevel(prefix, token))
+                .filter(entry -> entry.key().compareTo(from) > 0 || from.startsWith(entry.key()))
+                .transform(inTurn(
+                        entry -> {
+                            String key = entry.key();
+                            if (!key.endsWith("/") || key.equals(prefix)) {
+                                return Flux.just(entry);
+                            }
+                            return from.startsWith(key)
+                                    ? byDirectory(LaterPages.page(() -> service.listLevel(key, null)), key, from)
+                                    : flat(LaterPages.page(() -> service.list(key, "", null)), key, "");
+                        },
+                        1));
+    }
+
+    private static Flux<Entry> entries(Mono<CloudService.Page> first, Function<String, Mono<CloudService.Page>> later) {
+        return first.expand(page -> {
+                    String token = page.next();
+                    return token == null || token.isEmpty() ? Mono.empty() : LaterPages.page(() -> later.apply(token));
+                })
+                .concatMapIterable(CloudService.Page::entries, 1);
     }
 
     private void listed(Entry entry, AtomicReference<String> last, SynchronousSink<StoredObject> sink) {
@@ -187,6 +218,11 @@ final class CloudStore implements ObjectStore {
         } else {
             sink.next(new StoredObject(name, entry.sizeBytes(), entry.modified()));
         }
+    }
+
+    @Override
+    public boolean listsFromAnyName() {
+        return service.listsFromAnyName();
     }
 
     @Override

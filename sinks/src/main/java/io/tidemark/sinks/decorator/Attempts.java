@@ -31,6 +31,7 @@ final class Attempts extends Retry {
 
     // Written by one attempt and read by the next, perhaps on another thread. Attempts never overlap.
     private volatile long since;
+    private volatile boolean hasEnded;
     private int failures;
     private int failuresInARow;
 
@@ -65,6 +66,11 @@ final class Attempts extends Retry {
         failuresInARow = 0;
     }
 
+    /** A part of the operation has used up its own attempts, so no further one follows. */
+    void end() {
+        hasEnded = true;
+    }
+
     /** Returns how long the next attempt may wait for the store. */
     Duration stall() {
         Duration left = policy.get().deadline().minusNanos(timer.now(TimeUnit.NANOSECONDS) - since);
@@ -74,7 +80,9 @@ final class Attempts extends Retry {
     }
 
     private Mono<Long> after(Throwable failure) {
-        return failure instanceof StoreException store && store.isTransient() ? again(store) : Mono.error(failure);
+        return failure instanceof StoreException store && store.isTransient() && !hasEnded
+                ? again(store)
+                : Mono.error(failure);
     }
 
     private Mono<Long> again(StoreException failure) {

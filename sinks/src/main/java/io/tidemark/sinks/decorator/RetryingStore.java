@@ -3,6 +3,7 @@ package io.tidemark.sinks.decorator;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
@@ -24,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /**
  * Repeats operations that fail with a transient error, and ends attempts in which the store does not answer. All operations can
  * be repeated safely. If a put succeeded but its answer was lost, the next attempt returns {@link PutOutcome#PRESENT}, and the
  * caller compares the seal's header to see that the object is its own. Nothing is fetched twice: a get goes on after the last
- * byte that arrived, a list after the last name.
+ * byte that arrived, a list with the page that has failed.
  *
  * <p>If the store has never answered, it gives up sooner: see {@link RetryPolicy#ofFirstContact}.
  *
@@ -108,7 +110,12 @@ public final class RetryingStore extends ForwardingStore {
         return Flux.defer(() -> {
             Attempts attempts = attempts(StoreOperation.LIST, prefix);
             AtomicReference<@Nullable ObjectName> last = new AtomicReference<>();
-            return attempt(attempts, StoreOperation.LIST, prefix, silence -> once.get())
+            return attempt(
+                            attempts,
+                            StoreOperation.LIST,
+                            prefix,
+                            silence -> once.get()
+                                    .contextWrite(Context.of(LaterPages.class, pages(prefix, attempts, silence))))
                     .filter(listed -> isBehind(listed.name(), last.get()))
                     .doOnNext(listed -> {
                         last.set(listed.name());
@@ -116,6 +123,20 @@ public final class RetryingStore extends ForwardingStore {
                     })
                     .retryWhen(attempts);
         });
+    }
+
+    /** Each later page has its own attempts and time limits, which replace those of the listing. */
+    private LaterPages pages(String prefix, Attempts listing, SilenceTimer silence) {
+        return new LaterPages() {
+            @Override
+            public <T> Mono<T> fetch(Mono<T> request) {
+                contact = Contact.MADE;
+                silence.waitForSource();
+                return one(StoreOperation.LIST, prefix, own -> request)
+                        .doOnError(failure -> listing.end())
+                        .doOnTerminate(silence::sourceArrived);
+            }
+        };
     }
 
     @Override

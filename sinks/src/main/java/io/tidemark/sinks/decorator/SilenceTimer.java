@@ -24,7 +24,7 @@ final class SilenceTimer {
         last.set(now());
     }
 
-    /** The store now waits for the source of an upload. */
+    /** The store now waits for the source of an upload, or for a page that has its own timer. */
     void waitForSource() {
         waitedFor.incrementAndGet();
         restart();

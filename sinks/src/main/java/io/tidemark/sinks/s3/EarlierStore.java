@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectMissing;
@@ -14,9 +15,12 @@ import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.s3.VersionListing.Version;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -31,11 +35,16 @@ final class EarlierStore implements ObjectStore {
     /** A restore reads each pack in many ranges, and the version of an object at a past time never changes. */
     private static final int MOST_REMEMBERED = 4096;
 
+    private static final int MOST_SPARSE_LISTINGS = 8;
+    private static final int MANY_PAGES = 10;
+
     private final S3Store present;
     private final S3Requests requests;
     private final BucketRequests bucket;
     private final Instant time;
     private final Map<ObjectName, Version> remembered = new ConcurrentHashMap<>();
+    /** Whole listings with many pages and few objects, by their prefix. Deleted pieces of streamed WAL make one take minutes. */
+    private final Map<String, List<Version>> sparse = new ConcurrentHashMap<>();
 
     EarlierStore(S3Store present, S3Requests requests, BucketRequests bucket, Instant time) {
         this.present = present;
@@ -111,17 +120,43 @@ final class EarlierStore implements ObjectStore {
         String root = requests.root();
         return Flux.defer(() -> {
             ObjectName.requirePrefix(prefix);
+            for (Map.Entry<String, List<Version>> known : sparse.entrySet()) {
+                if (prefix.startsWith(known.getKey())) {
+                    return Flux.fromIterable(known.getValue())
+                            .filter(version -> version.name().value().startsWith(prefix));
+                }
+            }
             return bucket.versions(
                             root + prefix, after.isEmpty() || !after.startsWith(prefix) ? null : root + after, null)
                     .map(page -> VersionListing.START.next(page, root, time))
                     .expand(listing -> {
                         ListObjectVersionsResponse last = Objects.requireNonNull(listing.page());
                         return Boolean.TRUE.equals(last.isTruncated())
-                                ? bucket.versions(root + prefix, last.nextKeyMarker(), last.nextVersionIdMarker())
+                                ? LaterPages.page(() -> bucket.versions(
+                                                root + prefix, last.nextKeyMarker(), last.nextVersionIdMarker()))
                                         .map(page -> listing.next(page, root, time))
                                 : Mono.empty();
                     })
+                    .transform(pages -> after.isEmpty() ? keptIfSparse(prefix, pages) : pages)
                     .concatMapIterable(VersionListing::settled, 1);
+        });
+    }
+
+    private Flux<VersionListing> keptIfSparse(String prefix, Flux<VersionListing> pages) {
+        List<Version> all = new ArrayList<>();
+        AtomicInteger count = new AtomicInteger();
+        return pages.doOnNext(listing -> {
+            if (all.size() <= MOST_REMEMBERED) {
+                all.addAll(listing.settled());
+            }
+            boolean isLast =
+                    !Boolean.TRUE.equals(Objects.requireNonNull(listing.page()).isTruncated());
+            if (count.incrementAndGet() >= MANY_PAGES
+                    && isLast
+                    && all.size() <= MOST_REMEMBERED
+                    && sparse.size() < MOST_SPARSE_LISTINGS) {
+                sparse.put(prefix, List.copyOf(all));
+            }
         });
     }
 

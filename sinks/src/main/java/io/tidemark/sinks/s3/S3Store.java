@@ -7,6 +7,7 @@ import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ConditionTrial;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.InvalidName;
+import io.tidemark.sinks.LaterPages;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.LifecycleRule;
 import io.tidemark.sinks.LockRule;
@@ -221,7 +222,7 @@ public final class S3Store implements ObjectStore {
             ObjectName.requirePrefix(prefix);
             return requests.list(prefix, after)
                     .expand(page -> Boolean.TRUE.equals(page.isTruncated())
-                            ? requests.listOn(prefix, page.nextContinuationToken())
+                            ? LaterPages.page(() -> requests.listOn(prefix, page.nextContinuationToken()))
                             : Mono.empty())
                     .concatMapIterable(page -> page.contents(), 1)
                     .<StoredObject>handle(new Sorted(requests.root())::next)

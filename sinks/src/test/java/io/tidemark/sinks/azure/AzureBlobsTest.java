@@ -72,8 +72,10 @@ final class AzureBlobsTest {
 
     private static Reply page(String next, String... names) {
         String blobs = Stream.of(names)
-                .map(name -> "<Blob><Name>a+b%/prod/" + name + "</Name><Properties><Last-Modified>" + TIME
-                        + "</Last-Modified><Content-Length>1</Content-Length></Properties></Blob>")
+                .map(name -> name.endsWith("/")
+                        ? "<BlobPrefix><Name>a+b%/prod/" + name + "</Name></BlobPrefix>"
+                        : "<Blob><Name>a+b%/prod/" + name + "</Name><Properties><Last-Modified>" + TIME
+                                + "</Last-Modified><Content-Length>1</Content-Length></Properties></Blob>")
                 .collect(Collectors.joining());
         return Reply.of(
                         200,
@@ -272,5 +274,22 @@ final class AzureBlobsTest {
                 .isInstanceOf(AccessRefused.class)
                 .hasMessageContaining("Identity not found");
         assertThat(requestOf(managed)).endsWith("Bearer t1");
+    }
+
+    @Test
+    void listingAfterAName_skipsTheDirectoriesBeforeIt() {
+        server.then(
+                page("more", "wal/1/"),
+                page("", "wal/2/", "wal/3.history", "wal/3/"),
+                page("", "wal/2/a", "wal/2/b"),
+                page("", "wal/3/a"));
+
+        assertThat(store.list("wal/", "wal/2/a")
+                        .map(found -> found.name().value())
+                        .collectList()
+                        .block())
+                .containsExactly("wal/2/b", "wal/3.history", "wal/3/a");
+        assertThat(server.calls()).hasSize(4);
+        assertThat(server.calls().get(1)).contains("delimiter=", "marker=more");
     }
 }

@@ -4,12 +4,14 @@ import io.tidemark.sinks.testing.s3.S3Fault;
 import io.tidemark.sinks.testing.s3.ScriptedS3;
 import io.tidemark.sinks.upload.PartMemory;
 import io.tidemark.sinks.upload.PartPlan;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
@@ -31,13 +33,23 @@ final class Scripted implements AutoCloseable {
     }
 
     Scripted(WriteOptions write, S3Settings.Payer payer, String bucket, S3Fault... faults) {
+        this(write, payer, bucket, ScriptedS3::endpoint, faults);
+    }
+
+    /** @param endpoint chooses the server that gets the requests */
+    Scripted(
+            WriteOptions write,
+            S3Settings.Payer payer,
+            String bucket,
+            Function<ScriptedS3, URI> endpoint,
+            S3Fault... faults) {
         server = ScriptedS3.playing(faults);
         connection = S3Connection.open(
                 new S3Settings(
                         bucket,
                         "p/",
                         "eu-west-3",
-                        server.endpoint(),
+                        endpoint.apply(server),
                         S3Settings.Addressing.PATH,
                         null,
                         write,
