@@ -38,6 +38,11 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
     private static final int MOST_AT_ONCE = 32;
     private static final int ZEROS_AT_ONCE = 64 << 10;
 
+    /** So many names come with one request. */
+    private static final int FEW_PIECES = 1000;
+
+    private static final String DIGITS = "0123456789abcdef";
+
     /**
      * What the pieces hold of one segment.
      *
@@ -83,7 +88,41 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
     /** Returns the pieces of a timeline that begin at a position or after it. */
     public Flux<StreamPiece> pieces(TimelineId timeline, Lsn from) {
         String prefix = ObjectNames.streamPrefix(system) + timeline + "/";
-        return objects.names(prefix, prefix + from.hex16()).mapNotNull(StreamedSegments::pieceOf);
+        String after = prefix + from.hex16();
+        Flux<ObjectName> names = objects.store().listsFromAnyName()
+                ? objects.names(prefix, after)
+                : objects.names(prefix)
+                        .take(FEW_PIECES)
+                        .collectList()
+                        .flatMapMany(first -> first.size() < FEW_PIECES
+                                ? Flux.fromIterable(first)
+                                        .filter(name -> name.value().compareTo(after) > 0)
+                                : Flux.fromIterable(beginningsFrom(from))
+                                        .transform(inTurn(digits -> objects.names(prefix + digits), 1)));
+        return names.mapNotNull(StreamedSegments::pieceOf);
+    }
+
+    /** Returns the first digits of all positions from this one on, in order: for 0e00 these are 0e, 0f, 1, 2 and so on up to f. */
+    private static List<String> beginningsFrom(Lsn from) {
+        String own = from.hex16().replaceFirst("0+$", "");
+        List<String> all = new ArrayList<>(List.of(own));
+        for (int at = own.length() - 1; at >= 0; at--) {
+            for (int digit = DIGITS.indexOf(own.charAt(at)) + 1; digit < DIGITS.length(); digit++) {
+                all.add(own.substring(0, at) + DIGITS.charAt(digit));
+            }
+        }
+        return all;
+    }
+
+    /** Returns the objects of one segment's pieces. On every store, the cost does not depend on the pieces of distant segments. */
+    public Flux<ObjectName> namesIn(WalSegmentName segment, WalSegmentSize size) {
+        int ownDigits = (Long.SIZE - Integer.numberOfTrailingZeros(size.bytes())) / 4;
+        return objects.names(ObjectNames.streamPrefix(system) + segment.timeline() + "/"
+                        + segment.start(size).hex16().substring(0, ownDigits))
+                .filter(name -> {
+                    StreamPiece piece = pieceOf(name);
+                    return piece != null && piece.segment(size).equals(segment);
+                });
     }
 
     /** Returns the objects of the pieces whose segments pass a test. The test is made once for each segment. */
@@ -123,35 +162,43 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
      * WAL. So if nothing is stored of the new timeline yet, the parent's pieces stand for it, up to the branch point.
      */
     public Mono<Cover> cover(WalSegmentName segment, WalSegmentSize size) {
+        return cover(segment, size, one -> pieces(one.timeline(), one.start(size)));
+    }
+
+    /** Does the same without looking for a {@link Cover#later} piece in other segments. */
+    public Mono<Cover> coverWithin(WalSegmentName segment, WalSegmentSize size) {
+        return cover(segment, size, one -> namesIn(one, size).mapNotNull(StreamedSegments::pieceOf));
+    }
+
+    private Mono<Cover> cover(
+            WalSegmentName segment, WalSegmentSize size, Function<WalSegmentName, Flux<StreamPiece>> listing) {
+        Mono<Cover> listed = Mono.defer(() -> {
+            Covering covering = new Covering(segment, size);
+            return listing.apply(segment).takeWhile(covering::take).then(Mono.fromSupplier(covering::result));
+        });
         // A listing of a directory that grows may have a piece and lack the one before it.
-        return listed(segment, size)
-                .flatMap(first -> first.later() == null ? Mono.just(first) : listed(segment, size))
+        return listed.flatMap(first -> first.later() == null ? Mono.just(first) : listed)
                 .flatMap(own -> own.pieces().isEmpty()
                                 && own.later() == null
                                 && !segment.timeline().equals(TimelineId.FIRST)
-                        ? inherited(segment, size).defaultIfEmpty(own)
+                        ? inherited(segment, size, listing).defaultIfEmpty(own)
                         : Mono.just(own));
     }
 
-    private Mono<Cover> listed(WalSegmentName segment, WalSegmentSize size) {
-        return Mono.defer(() -> {
-            Covering covering = new Covering(segment, size);
-            return pieces(segment.timeline(), segment.start(size))
-                    .takeWhile(covering::take)
-                    .then(Mono.fromSupplier(covering::result));
-        });
-    }
-
-    private Mono<Cover> inherited(WalSegmentName segment, WalSegmentSize size) {
-        return pieces().next()
-                .flatMap(any -> StoredHistory.orNone(objects, system, segment.timeline()))
+    private Mono<Cover> inherited(
+            WalSegmentName segment, WalSegmentSize size, Function<WalSegmentName, Flux<StreamPiece>> listing) {
+        // Without any piece, the history does not matter. That is asked last, because it may mean listing every deleted
+        // piece.
+        return StoredHistory.orNone(objects, system, segment.timeline())
+                .onErrorResume(
+                        Unreadable::isAboutOneObject, failure -> pieces().next().flatMap(any -> Mono.error(failure)))
                 .flatMap(
                         history -> Mono.justOrEmpty(history.ancestors().stream().reduce((older, newer) -> newer)))
                 .filter(parent -> parent.end().isAfter(segment.start(size))
                         && parent.end().isBefore(segment.end(size)))
                 .flatMap(parent -> isArchived(segment.withTimeline(parent.timeline()))
                         .filter(archived -> !archived)
-                        .flatMap(streamedOnly -> cover(segment.withTimeline(parent.timeline()), size))
+                        .flatMap(streamedOnly -> cover(segment.withTimeline(parent.timeline()), size, listing))
                         .filter(cover -> !cover.end().isBefore(parent.end()))
                         .map(cover -> new Cover(
                                 segment,

@@ -27,7 +27,7 @@ public record Standbys(SynchronousStandbys setting, List<Standby> candidates) {
         FROM (SELECT) one LEFT JOIN pg_catalog.pg_stat_replication r
           ON r.state IN ('streaming', 'stopping') AND r.flush_lsn IS NOT NULL
              OR r.state IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal', 'tidemark')
-        ORDER BY r.sync_state = 'sync' DESC, r.pid""".formatted(WATCHER);
+        ORDER BY r.sync_state = 'sync' DESC, r.pid""".replace("%s", WATCHER);
 
     /**
      * @param flushed null if the session's role may not see it

@@ -41,9 +41,10 @@ record StartSearch(Primary primary, Targets targets) {
         int bytes = primary.size().bytes();
         Lsn kept = slot.alignedDown(bytes);
         Lsn first = kept;
+        List<ArchiveLookup> archives = streamed().map(ArchiveLookup::new).toList();
         // Without any stored WAL before the slot, the archive itself is new, and there is no hole to fill.
         for (int steps = 1; steps <= MOST_STEPS_BACK && kept.value() > (long) steps * bytes; steps++) {
-            if (isStored(kept.plus((long) -steps * bytes))) {
+            if (isStored(archives, kept.plus((long) -steps * bytes))) {
                 first = kept.plus((1L - steps) * bytes);
                 break;
             }
@@ -54,17 +55,19 @@ record StartSearch(Primary primary, Targets targets) {
     /** Does the same without going back. */
     Lsn firstLackingFrom(Lsn segmentStart) {
         Lsn first = segmentStart;
-        while (first.isBefore(primary.flushed().alignedDown(primary.size().bytes())) && isStored(first)) {
+        List<ArchiveLookup> archives = streamed().map(ArchiveLookup::new).toList();
+        while (first.isBefore(primary.flushed().alignedDown(primary.size().bytes())) && isStored(archives, first)) {
             first = first.plus(primary.size().bytes());
         }
         return first;
     }
 
-    private boolean isStored(Lsn position) {
+    private boolean isStored(List<ArchiveLookup> archives, Lsn position) {
         WalSegmentName segment = primary.segmentAt(position);
-        return streamed()
-                .allMatch(one -> await(one.isArchived(segment))
-                        || await(one.cover(segment, primary.size())).isWhole());
+        return archives.stream()
+                .allMatch(one -> one.has(segment)
+                        || await(one.streamed().coverWithin(segment, primary.size()))
+                                .isWhole());
     }
 
     private Stream<StreamedSegments> streamed() {
@@ -77,7 +80,7 @@ record StartSearch(Primary primary, Targets targets) {
         List<Map.Entry<Lsn, ByteBuffer>> known = new ArrayList<>();
         Lsn stored = segment.end(primary.size());
         for (StreamedSegments one : streamed().toList()) {
-            StreamedSegments.Cover cover = await(one.cover(segment, primary.size()));
+            StreamedSegments.Cover cover = await(one.coverWithin(segment, primary.size()));
             Optional<ByteBuffer> last =
                     cover.pieces().isEmpty() || !cover.last().timeline().equals(segment.timeline())
                             ? Optional.empty()

@@ -7,6 +7,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
@@ -38,8 +39,6 @@ final class StreamSession {
     private static final int MESSAGES_AHEAD = 64;
 
     private static final Duration PING_EVERY = Duration.ofSeconds(5);
-    private static final Duration LOOK_FOR_PROMOTION_EVERY = Duration.ofSeconds(10);
-    private static final Duration TIDY_EVERY = Duration.ofMinutes(1);
 
     private final Primary primary;
     private final Targets targets;
@@ -47,6 +46,7 @@ final class StreamSession {
     private final ReceiveRules rules;
     private final Receiver.Tools tools;
     private final StartSearch search;
+    private final List<PieceSweep> sweeps;
     private boolean hasBegun;
     private long nextPiece;
     private long nextPing;
@@ -63,6 +63,9 @@ final class StreamSession {
         this.rules = rules;
         this.tools = tools;
         this.search = new StartSearch(primary, targets);
+        this.sweeps = targets.all().stream()
+                .map(repository -> new PieceSweep(repository, primary.system(), primary.size(), tools.events()))
+                .toList();
         this.nextPiece = nanos();
         this.nextPing = nextPiece;
     }
@@ -184,10 +187,19 @@ final class StreamSession {
             nextPiece = now + rules.interval().toNanos();
             writer.store();
         }
+        noteFinishedSegments(before, writer.stored());
         if (writer.stored().isAfter(flushed)) {
             standbys.lookBeforeConfirming(writer.received());
         }
         confirm(stream, writer, isAsked || writer.stored().isAfter(before) || standbys.role() != role);
+    }
+
+    private void noteFinishedSegments(Lsn from, Lsn to) {
+        int bytes = primary.size().bytes();
+        for (Lsn start = from.alignedDown(bytes); start.isBefore(to.alignedDown(bytes)); start = start.plus(bytes)) {
+            WalSegmentName segment = primary.segmentAt(start);
+            sweeps.forEach(sweep -> sweep.finished(segment));
+        }
     }
 
     /** Nothing is confirmed before the server has shown that the stored pieces are its own WAL. */
@@ -236,12 +248,11 @@ final class StreamSession {
 
     /** Fails when the repositories know of a promotion, and tidies them meanwhile. If a store fails here, the next piece shows that too. */
     private Mono<Void> watch() {
+        PromotionWatch promotions =
+                new PromotionWatch(targets, primary.system(), primary.history().timeline(), primary.where());
         return Mono.when(
-                repeated(
-                        LOOK_FOR_PROMOTION_EVERY,
-                        () -> targets.requireNewest(
-                                primary.system(), primary.history().timeline(), primary.where())),
-                repeated(TIDY_EVERY, () -> targets.tidy(primary.system(), primary.size(), tools.events())));
+                repeated(PromotionWatch.EVERY, promotions::look),
+                repeated(PieceSweep.EVERY, () -> sweeps.forEach(PieceSweep::run)));
     }
 
     private Mono<Void> repeated(Duration pause, Runnable work) {

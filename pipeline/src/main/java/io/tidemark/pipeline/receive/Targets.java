@@ -1,36 +1,27 @@
 package io.tidemark.pipeline.receive;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.within;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
-import io.tidemark.sinks.StoreUnsuitable;
-import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -39,10 +30,7 @@ final class Targets implements AutoCloseable {
     /** A store that takes longer is given up, so that a server which shuts down need not wait for it. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final int DELETIONS_AT_ONCE = 4;
-
     private final List<Repository> repositories = new ArrayList<>();
-    private final Set<String> mayNotDelete = ConcurrentHashMap.newKeySet();
 
     private Targets() {}
 
@@ -83,8 +71,8 @@ final class Targets implements AutoCloseable {
         return receipts;
     }
 
-    /** Fails if a server on this timeline is not the cluster's primary any more, by what the repositories know. */
-    void requireNewest(SystemIdentifier system, TimelineId timeline, String where) {
+    /** Fails if a server on this timeline is not the cluster's primary any more, by what the repositories know. Returns their highest timeline. */
+    TimelineId requireNewest(SystemIdentifier system, TimelineId timeline, String where) {
         TimelineMarks marks = TimelineMarks.NONE;
         NavigableSet<TimelineId> later = new TreeSet<>();
         for (Repository repository : repositories) {
@@ -93,6 +81,7 @@ final class Targets implements AutoCloseable {
             marks = marks.and(await(TimelineMarks.of(repository.objects(), system)
                     .onErrorReturn(AccessRefused.class, TimelineMarks.NONE)));
         }
+        TimelineId highest = later.isEmpty() ? timeline : later.last();
         later.removeAll(marks.abandoned());
         if (marks.abandoned().contains(timeline)) {
             throw new RefusedForSafety(
@@ -106,26 +95,7 @@ final class Targets implements AutoCloseable {
                     "stop that server, and add the new primary to the hosts. If the newer timeline was only a trial: tidemark timeline --abandon "
                             + later.last().number());
         }
-    }
-
-    /** Deletes the pieces of segments that are archived, and takes up a rotated key. */
-    void tidy(SystemIdentifier system, WalSegmentSize size, EventLog events) {
-        for (Repository repository : repositories) {
-            awaitDone(repository.keyring().refresh());
-            if (mayNotDelete.contains(repository.name())) {
-                continue;
-            }
-            StreamedSegments streamed = new StreamedSegments(repository.objects(), system);
-            try {
-                awaitDone(streamed.objectsOf(size, streamed::isArchived)
-                        .map(StoredObject::name)
-                        .buffer(repository.store().deletedAtOnce())
-                        .transform(sideBySide(repository.store()::deleteAll, DELETIONS_AT_ONCE, 1)));
-            } catch (AccessRefused | StoreUnsuitable refused) {
-                mayNotDelete.add(repository.name());
-                events.report(Event.of(ReceiveEvent.PIECES_STAY).with("repository", repository.name()));
-            }
-        }
+        return highest;
     }
 
     @Override
