@@ -45,11 +45,12 @@ final class PgTdeCheckTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     /** The same declarations as in the extension. */
     private static final List<String> EXTENSION = List.of(
+            "INSERT INTO pg_extension VALUES (99999, 'pg_tde', 10, 'public'::regnamespace, false, '2.2')",
             "CREATE FUNCTION pg_tde_ddl_command_start_capture() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'",
             "CREATE FUNCTION pg_tde_ddl_command_end_capture() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'",
             "CREATE ACCESS METHOD tde_heap TYPE TABLE HANDLER heap_tableam_handler",
             "CREATE FUNCTION pg_tde_is_encrypted(relation regclass) RETURNS boolean STRICT LANGUAGE sql"
-                    + " AS $$ SELECT relation::text = 'sealed' $$",
+                    + " AS $$ SELECT relation::text = 'public.sealed' $$",
             "CREATE TABLE sealed (id integer) USING tde_heap");
 
     private final EventLoops loops = EventLoops.open(1);
@@ -102,7 +103,7 @@ final class PgTdeCheckTest {
         follow(found.get(1));
 
         Finding bare = only(Verdict.WARN);
-        assertThat(bare.text()).contains("1 table of tde_heap NOT encrypted: \"Bare\"");
+        assertThat(bare.text()).contains("1 table of tde_heap NOT encrypted: public.\"Bare\"");
         follow(bare);
     }
 

@@ -112,7 +112,7 @@ final class EncryptedBackupTest {
             Programs.Outcome refused = cluster.startBackup(server, options).outcome(LIMIT);
             assertThat(refused.exit()).as(refused.said()).isEqualTo(7);
             assertThat(refused.errors())
-                    .contains("permission denied for function", "grant execute on function pg_ls_dir");
+                    .contains("permission denied for function", "grant execute on function pg_catalog.pg_ls_dir");
 
             Cluster.execute(
                     session,

@@ -190,7 +190,7 @@ final class RepositoryPush {
                 "two servers archive one timeline, or this one was set back in time; nothing is overwritten. Find out which"
                         + " one is right. If it is this one, promote it to a new timeline, and archiving continues: stop it, create"
                         + " standby.signal in its data directory, start it with restore_command and primary_conninfo empty, and"
-                        + " SELECT pg_promote()");
+                        + " SELECT pg_catalog.pg_promote()");
     }
 
     private Mono<Void> storeUnderSecondName(PutReceipt.Foreign foreign) {

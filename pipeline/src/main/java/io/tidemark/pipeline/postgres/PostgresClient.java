@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -27,21 +28,10 @@ public final class PostgresClient {
 
     private static final String NO_DATABASE = "3D000";
 
-    /**
-     * The settings with which a server ends a statement or a session after some time. A backup waits for hours, on all of its
-     * sessions, so they are turned off. Parameters of the startup message win over those of server, database and role, and a
-     * replication connection has no other way to set them.
-     */
-    private static final List<String> TIMEOUTS = List.of(
-            "statement_timeout",
-            "lock_timeout",
-            "idle_in_transaction_session_timeout",
-            "idle_session_timeout",
-            "wal_sender_timeout",
-            "tcp_user_timeout");
+    private static final String TRANSACTION_TIMEOUT = "25P04";
 
-    /** Older servers would refuse a startup message with transaction_timeout. */
-    private static final int WITH_TRANSACTION_TIMEOUT = 17;
+    /** A table, a function or a type was not found. */
+    private static final Set<String> UNDEFINED = Set.of("42P01", "42883", "42704");
 
     private final EventLoops loops;
     private final Scheduler files;
@@ -142,7 +132,15 @@ public final class PostgresClient {
         }
 
         private Mono<PostgresConnection> tried(HostAddress host, PostgresDialer dialer) {
-            SessionStart start = new SessionStart(login(host), settings.connectTimeout(), files, random);
+            return started(host, dialer, SessionSettings.of(mode, settings.options()))
+                    .onErrorResume(PostgresFailed.class, failure -> {
+                        failures.add(failure);
+                        return isTheSameEverywhere(failure) ? Mono.error(failure) : Mono.empty();
+                    });
+        }
+
+        private Mono<PostgresConnection> started(HostAddress host, PostgresDialer dialer, Map<String, String> first) {
+            SessionStart start = new SessionStart(login(host, first), settings.connectTimeout(), files, random);
             return dialer.dial()
                     .flatMap(wire -> start.on(wire).flatMap(parameters -> {
                         Mono<PostgresConnection> session = Mono.fromCallable(() -> {
@@ -152,39 +150,46 @@ public final class PostgresClient {
                             });
                             return new PostgresConnection(wire, server, null);
                         });
-                        return session.delayUntil(this::endTransactionTimeout)
+                        return session.delayUntil(begun -> setTheRest(begun, first))
                                 .onErrorResume(refusal -> wire.close().then(Mono.error(refusal)));
                     }))
                     .onErrorResume(PostgresFailed.class, failure -> {
-                        failures.add(failure);
-                        return isTheSameEverywhere(failure) ? Mono.error(failure) : Mono.empty();
+                        Map<String, String> next = new LinkedHashMap<>(first);
+                        String state = failure.sqlState().orElse("");
+                        if (state.equals(TRANSACTION_TIMEOUT)) {
+                            // The timeout is so short that it has ended the statement that turns it off.
+                            next.put("transaction_timeout", "0");
+                        } else if (UNDEFINED.contains(state)) {
+                            // A login trigger needs the database's search path. Ours is set after the login then.
+                            next.remove("search_path");
+                        }
+                        return next.equals(first) ? Mono.error(failure) : started(host, dialer, next);
                     });
         }
 
-        /** The commands of a replication connection that take long run outside of transactions. */
-        private Mono<?> endTransactionTimeout(PostgresConnection session) {
-            return mode == SessionMode.SQL && session.server().majorVersion() >= WITH_TRANSACTION_TIMEOUT
-                    ? session.query("SET transaction_timeout = 0")
-                    : Mono.empty();
+        /** Sets what the startup message could not. The long commands of a replication connection run outside of transactions. */
+        private Mono<?> setTheRest(PostgresConnection session, Map<String, String> first) {
+            List<String> statements = new ArrayList<>();
+            if ((mode == SessionMode.SQL || mode == SessionMode.USER_SQL)
+                    && session.server().majorVersion() >= SessionSettings.WITH_TRANSACTION_TIMEOUT) {
+                statements.add("SET transaction_timeout = 0");
+            }
+            if (mode == SessionMode.SQL && !first.containsKey("search_path")) {
+                statements.add("SET search_path = " + SessionSettings.SEARCH_PATH);
+            }
+            return statements.isEmpty() ? Mono.empty() : session.query(String.join("; ", statements));
         }
 
-        private Login login(HostAddress host) {
-            Map<String, String> parameters = new LinkedHashMap<>();
+        private Login login(HostAddress host, Map<String, String> first) {
+            Map<String, String> parameters = new LinkedHashMap<>(first);
             parameters.put("client_encoding", "UTF8");
             parameters.put("application_name", settings.applicationName());
-            TIMEOUTS.forEach(timeout -> parameters.put(timeout, "0"));
-            if (mode == SessionMode.STREAMING) {
-                parameters.put("wal_sender_timeout", "60s");
-            }
-            if (settings.options() != null) {
-                parameters.put("options", settings.options());
-            }
             String database = switch (mode) {
                 case REPLICATION, STREAMING -> {
                     parameters.put("replication", "true");
                     yield REPLICATION;
                 }
-                case SQL -> {
+                case SQL, USER_SQL -> {
                     parameters.put("database", settings.database());
                     yield settings.database();
                 }

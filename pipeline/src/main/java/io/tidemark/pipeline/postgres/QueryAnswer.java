@@ -18,6 +18,7 @@ final class QueryAnswer {
     private final List<QueryResult.Row> collected = new ArrayList<>();
     private @Nullable List<String> columns;
     private long bytes;
+    private String tag = "";
 
     /** @param attempted names the query and the server in messages */
     QueryAnswer(String attempted) {
@@ -35,7 +36,11 @@ final class QueryAnswer {
                 yield Optional.empty();
             }
             case ROW -> Optional.of(row((BackendMessage.DataRow) message));
-            case COMMAND_COMPLETE, EMPTY_QUERY, NOTICE, PARAMETER, NOTIFICATION, KEY_DATA -> Optional.empty();
+            case COMMAND_COMPLETE -> {
+                tag = ((BackendMessage.CommandComplete) message).tag();
+                yield Optional.empty();
+            }
+            case EMPTY_QUERY, NOTICE, PARAMETER, NOTIFICATION, KEY_DATA -> Optional.empty();
             case AUTHENTICATION, NEGOTIATION, READY, COPY_OUT, COPY_DATA, COPY_DONE, ERROR -> {
                 message.discard();
                 throw outOfOrder(message);
@@ -68,6 +73,6 @@ final class QueryAnswer {
     }
 
     QueryResult result() {
-        return new QueryResult(columns == null ? List.of() : columns, collected);
+        return new QueryResult(columns == null ? List.of() : columns, collected, tag);
     }
 }

@@ -8,11 +8,20 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a query. Values are text, as PostgreSQL prints them. */
-public record QueryResult(List<String> columns, List<Row> rows) {
+/**
+ * The result of a query. Values are text, as PostgreSQL prints them.
+ *
+ * @param tag with which the server has completed the last statement, such as {@code COPY 12}
+ */
+public record QueryResult(List<String> columns, List<Row> rows, String tag) {
     public QueryResult {
         columns = List.copyOf(columns);
         rows = List.copyOf(rows);
+    }
+
+    /** Returns how many rows the last statement has copied or changed. */
+    public long affected() {
+        return Long.parseLong(tag.substring(tag.lastIndexOf(' ') + 1));
     }
 
     /** Returns the only row. Fails if there are none or several. */

@@ -6,6 +6,8 @@ public enum SessionMode {
     REPLICATION,
     /** The same for a stream of WAL. The server ends the session if the client is silent, so that its slot does not stay in use. */
     STREAMING,
-    /** An ordinary session in a database. */
-    SQL
+    /** A session in a database for Tidemark's own SQL, with {@link SessionSettings#OWN_SQL}. */
+    SQL,
+    /** A session for SQL that the user has written. What the database and the role have set applies, except for timeouts. */
+    USER_SQL
 }

@@ -42,8 +42,8 @@ public final class TdeConnection implements TdeSource {
     private static final String HEADERS = "case when f.name ~ '^[1-9][0-9]*_keys$' then 0 else s.size end";
 
     private static final String GRANTS =
-            "grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),"
-                    + " pg_read_binary_file(text, bigint, bigint, boolean) to the role, in the database that it connects to;"
+            "grant execute on function pg_catalog.pg_ls_dir(text, boolean, boolean), pg_catalog.pg_stat_file(text, boolean),"
+                    + " pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean) to the role, in the database that it connects to;"
                     + " or run this where the data directory is, and say so: cluster.<name>.data-directory";
 
     private final PostgresConnection sql;

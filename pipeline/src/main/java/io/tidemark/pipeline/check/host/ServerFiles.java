@@ -17,7 +17,7 @@ final class ServerFiles {
     private static final Map<String, String> UNKNOWN = Map.of(
             "lock_memory", "PostgreSQL never had it; use huge_pages",
             "standby_mode", "it is a file now: standby.signal",
-            "trigger_file", "it is pg_ctl promote, or SELECT pg_promote()",
+            "trigger_file", "it is pg_ctl promote, or SELECT pg_catalog.pg_promote()",
             "wal_keep_segments", "it is wal_keep_size",
             "checkpoint_segments", "it is max_wal_size",
             "stats_temp_directory", "statistics are kept in shared memory now",

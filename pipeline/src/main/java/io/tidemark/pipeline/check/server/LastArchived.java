@@ -56,7 +56,7 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
                         FailureKind.POSTGRES,
                         file + " is not in " + repository + ", although archive_command reported success "
                                 + WaitingWal.time(age) + " ago",
-                        "does archive_command use this repository? If it does, run SELECT pg_switch_wal(); and check again");
+                        "does archive_command use this repository? If it does, run SELECT pg_catalog.pg_switch_wal(); and check again");
             }
         });
     }

@@ -64,7 +64,7 @@ public record ReplicationProbe(ServerAccess access, Mono<ServerState> server) im
                 ? "local replication " + role + " peer"
                 : "host replication " + role + " ADDRESS/32 scram-sha-256";
         String entry = "pg_hba.conf needs a line of its own for replication, \"" + line
-                + "\" (or the method of the role's other line), then SELECT pg_reload_conf();";
+                + "\" (or the method of the role's other line), then SELECT pg_catalog.pg_reload_conf();";
         return switch (refused.sqlState().orElse("")) {
             case "42501" -> attribute;
             case "28000" -> entry;

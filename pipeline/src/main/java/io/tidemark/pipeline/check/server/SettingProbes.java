@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 
 /** Judges the server's settings on which archiving, backup and restore depend. Does no I/O. */
 public final class SettingProbes {
-    private static final String RELOAD = "; SELECT pg_reload_conf();";
+    private static final String RELOAD = "; SELECT pg_catalog.pg_reload_conf();";
 
     private static final Duration MOST_SKEW = Duration.ofSeconds(5);
 

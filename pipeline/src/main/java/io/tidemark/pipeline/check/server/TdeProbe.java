@@ -31,17 +31,19 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
     private static final String TRIGGERS = """
             SELECT n.nspname AS schema, p.proname AS function, t.evtname AS name, t.evtenabled = 'A' AS always,
                    pg_catalog.set_config('lock_timeout', '2000', false) AS patience
-              FROM pg_catalog.pg_proc p
-              JOIN pg_catalog.pg_namespace n ON n.oid = p.pronamespace
+              FROM pg_catalog.pg_extension e
+              JOIN pg_catalog.pg_namespace n ON n.oid = e.extnamespace
+              JOIN pg_catalog.pg_proc p ON p.pronamespace = n.oid AND p.pronargs = 0
               LEFT JOIN pg_catalog.pg_event_trigger t ON t.evtfoid = p.oid
-             WHERE p.proname IN ('pg_tde_ddl_command_start_capture', 'pg_tde_ddl_command_end_capture')
+             WHERE e.extname = 'pg_tde'
+                   AND p.proname IN ('pg_tde_ddl_command_start_capture', 'pg_tde_ddl_command_end_capture')
              ORDER BY p.proname DESC, t.evtname""";
     /** Temporary tables are left out, because those of other sessions cannot be examined. */
     private static final String PLAIN = """
             SELECT c.oid::pg_catalog.regclass::text AS name, pg_catalog.count(*) OVER () AS number
               FROM pg_catalog.pg_class c JOIN pg_catalog.pg_am a ON a.oid = c.relam
              WHERE a.amname = 'tde_heap' AND c.relkind IN ('r', 'm') AND c.relpersistence <> 't'
-                   AND NOT %s.pg_tde_is_encrypted(c.oid)
+                   AND NOT %s.pg_tde_is_encrypted(c.oid::pg_catalog.regclass)
              ORDER BY c.oid LIMIT 3""";
 
     /**

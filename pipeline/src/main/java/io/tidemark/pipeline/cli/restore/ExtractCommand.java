@@ -173,6 +173,10 @@ public final class ExtractCommand implements Verb {
         report.println(Printable.of("extracted   " + done.rows() + (done.rows() == 1 ? " row of " : " rows of ") + table
                 + (done.tables().size() > 1 ? " and " + (done.tables().size() - 1) + " more" : "") + " in database "
                 + done.database() + ", " + Amounts.size(done.bytes()) + " in " + file));
+        if (done.format() == TableExport.Format.CSV) {
+            report.println(
+                    "note        a CSV file moves no sequence; if one was reset since the target, use --format sql --data-only");
+        }
         String psql = "psql -d " + ShellWord.of(done.database());
         report.println(Printable.of("next        "
                 + switch (done.format()) {
@@ -180,7 +184,8 @@ public final class ExtractCommand implements Verb {
                     case DATA_ONLY -> "to add the rows to the table: " + psql + " -1 -v ON_ERROR_STOP=1 -f " + file;
                     case CSV ->
                         "to add the rows to the table: " + psql + " -c "
-                                + ShellWord.of("COPY " + table + " FROM STDIN (FORMAT csv, HEADER, ENCODING utf8)")
+                                + ShellWord.of(TableExport.FOR_LOADING + " COPY " + table
+                                        + " FROM STDIN (FORMAT csv, HEADER, ENCODING utf8)")
                                 + " <" + file;
                 }));
     }

@@ -102,7 +102,7 @@ final class StartOptions {
                         ? "stopped     on timeline " + recovered.timeline() + ", ready for Patroni"
                         : "running     on port " + started.port()
                                 + (recovered.timeline() == null
-                                        ? ", paused and read-only until SELECT pg_wal_replay_resume()"
+                                        ? ", paused and read-only until SELECT pg_catalog.pg_wal_replay_resume()"
                                         : ", read-write on timeline " + recovered.timeline())
                                 + "; its output goes to " + started.log());
     }

@@ -181,7 +181,7 @@ final class WalInspectCommand implements Verb {
         if (!parts.matches()) {
             throw new UsageError(
                     "--relation '" + Printable.of(text) + "' is not of the form tablespace/database/file",
-                    "such as 1663/5/16432: SELECT pg_relation_filepath('orders') says the last two");
+                    "such as 1663/5/16432: SELECT pg_catalog.pg_relation_filepath('orders') says the last two");
         }
         return OptionText.parsed(
                 "--relation",

@@ -213,7 +213,7 @@ public final class WalProof {
 
     private static String hint(TimelinePath path, List<TimelineId> forks) {
         if (forks.isEmpty()) {
-            return "if the origin still runs, `SELECT pg_switch_wal()` there archives the rest; or restore all archived WAL: --latest";
+            return "if the origin still runs, `SELECT pg_catalog.pg_switch_wal()` there archives the rest; or restore all archived WAL: --latest";
         }
         String options = forks.stream()
                 .map(timeline -> "--timeline " + timeline.number())

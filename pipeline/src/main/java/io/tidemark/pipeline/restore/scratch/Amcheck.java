@@ -27,11 +27,24 @@ import reactor.core.publisher.Flux;
  */
 public final class Amcheck {
     private static final int MOST_FINDINGS = 10;
-    private static final String OWN_SCHEMA = "tidemark_amcheck";
+    /** From this version on, and in the newest releases of older ones, amcheck itself sets a safe search path for the functions of an index. */
+    private static final int WITH_SAFE_PATH = 17;
+
+    private static final String PATH_OF_THE_DATABASE = """
+  SELECT set_config('search_path', coalesce(
+      (SELECT substr(setting, 13) FROM pg_db_role_setting, unnest(setconfig) AS setting
+       WHERE starts_with(setting, 'search_path=')
+           AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+           AND setrole IN (0, (SELECT oid FROM pg_roles WHERE rolname = session_user))
+       ORDER BY setrole DESC, setdatabase DESC LIMIT 1),
+      (SELECT setting FROM pg_file_settings WHERE lower(name) = 'search_path' ORDER BY seqno DESC LIMIT 1),
+      '"$user", public'), false)""";
     private static final String INSTALLED =
             "SELECT extnamespace::pg_catalog.regnamespace::text FROM pg_catalog.pg_extension WHERE extname = 'amcheck'";
     private static final String RELATIONS = """
-  SELECT c.oid, pg_catalog.format('%I.%I', n.nspname, c.relname), c.relkind, a.amname, pg_catalog.pg_relation_size(c.oid) AS bytes
+  SELECT c.oid, pg_catalog.format('%I.%I', n.nspname, c.relname), c.relkind, a.amname, pg_catalog.pg_relation_size(c.oid) AS bytes,
+      coalesce((SELECT pg_catalog.format('(%I)', attname) FROM pg_catalog.pg_attribute
+          WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attlen < 0, attnum LIMIT 1), '')
   FROM pg_catalog.pg_class c
   JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace
   JOIN pg_catalog.pg_am a ON a.oid = c.relam
@@ -44,14 +57,19 @@ public final class Amcheck {
     private final RehearsalRules.Depth depth;
     private final int sessions;
 
+    /** No database has a schema with this name yet. */
+    private final String ownSchema;
+
     /** @param sessions how many relations are checked at the same time */
     public Amcheck(ScratchServer server, RehearsalRules.Depth depth, int sessions) {
         this.server = server;
         this.depth = depth;
         this.sessions = sessions;
+        this.ownSchema = SourceTable.quoted(String.valueOf(server.place().root().getFileName()));
     }
 
-    private record Relation(String oid, String name, String kind, String method, long bytes) {}
+    /** @param column a list for COPY with one column that is cheap to print; empty if there is none */
+    private record Relation(String oid, String name, String kind, String method, long bytes, String column) {}
 
     /** Returns one result for each database. */
     public List<CheckResult> run(Progress progress) {
@@ -83,12 +101,13 @@ public final class Amcheck {
                         value(row, 1),
                         value(row, 2),
                         value(row, 3),
-                        row.text(4) == null ? 0 : Long.parseLong(value(row, 4))))
+                        row.text(4) == null ? 0 : Long.parseLong(value(row, 4)),
+                        value(row, 5)))
                 .toList();
     }
 
     private CheckResult check(String database, List<Relation> relations, Progress progress) {
-        String schema = server.in(database, Amcheck::install);
+        String schema = server.in(database, this::install);
         Queue<Relation> left = new ConcurrentLinkedQueue<>(relations);
         List<String> findings = awaitList(Flux.range(0, sessions)
                 .transform(sideBySide(
@@ -96,12 +115,12 @@ public final class Amcheck {
                                 sequential(() -> server.in(database, session -> work(session, schema, left, progress))),
                         sessions))
                 .flatMapIterable(found -> found));
-        if (schema.equals(OWN_SCHEMA)) {
+        if (schema.equals(ownSchema)) {
             // The user's checks, and a copy that is kept, see the database as it was.
             server.in(
                     database,
                     session -> await(session.query(
-                            "BEGIN READ WRITE; DROP EXTENSION amcheck; DROP SCHEMA " + OWN_SCHEMA + "; COMMIT")));
+                            "BEGIN READ WRITE; DROP EXTENSION amcheck; DROP SCHEMA " + ownSchema + "; COMMIT")));
         }
         if (findings.isEmpty()) {
             return new CheckResult(
@@ -115,7 +134,7 @@ public final class Amcheck {
     }
 
     /** Returns the schema of the extension. An old version of it, as after an upgrade, has no check for tables. */
-    private static String install(PostgresConnection session) {
+    private String install(PostgresConnection session) {
         if (await(session.query("SELECT 1 FROM pg_catalog.pg_available_extensions WHERE name = 'amcheck'"))
                 .rows()
                 .isEmpty()) {
@@ -128,15 +147,18 @@ public final class Amcheck {
         awaitDone(session.query("BEGIN READ WRITE; "
                 + (schema.isPresent()
                         ? "ALTER EXTENSION amcheck UPDATE"
-                        : "CREATE SCHEMA " + OWN_SCHEMA + "; CREATE EXTENSION amcheck SCHEMA " + OWN_SCHEMA)
+                        : "CREATE SCHEMA " + ownSchema + "; CREATE EXTENSION amcheck SCHEMA " + ownSchema)
                 + "; COMMIT"));
-        return schema.orElse(OWN_SCHEMA);
+        return schema.orElse(ownSchema);
     }
 
     private List<String> work(PostgresConnection session, String schema, Queue<Relation> left, Progress progress) {
-        awaitDone(
-                session.query(
-                        "SET enable_indexscan = off; SET enable_indexonlyscan = off; SET enable_bitmapscan = off; SET jit = off"));
+        awaitDone(session.query(
+                "SET enable_indexscan = off; SET enable_indexonlyscan = off; SET enable_bitmapscan = off"));
+        if (server.major() < WITH_SAFE_PATH) {
+            // The functions of an index may need this path. amcheck runs them as the owner of the table.
+            awaitDone(session.query(PATH_OF_THE_DATABASE));
+        }
         List<String> findings = new ArrayList<>();
         for (Relation relation = left.poll(); relation != null; relation = left.poll()) {
             try {
@@ -158,18 +180,30 @@ public final class Amcheck {
         return findings;
     }
 
-    /** Returns a query that fails, or has a row, if the relation is damaged. */
+    /**
+     * Returns a query that fails, or has a row, if the relation is damaged. It does not use the search path. It gives every argument
+     * with its exact type, because the extension's schema may have other people's functions with the same names.
+     */
     private String query(Relation relation, String schema) {
         boolean full = depth == RehearsalRules.Depth.FULL;
         if (relation.kind().equals("i")) {
             return "WITH done AS MATERIALIZED (SELECT " + schema + ".bt_index_check(" + relation.oid()
-                    + "::pg_catalog.regclass, " + full + ")::text AS said) SELECT said FROM done WHERE said <> ''";
+                    + "::pg_catalog.regclass, " + full
+                    + ")::pg_catalog.text AS said) SELECT said FROM done WHERE said OPERATOR(pg_catalog.<>) ''";
         }
         if (relation.method().equals("heap")) {
-            return "SELECT 'block ' || blkno || ': ' || msg FROM " + schema + ".verify_heapam(" + relation.oid()
-                    + "::pg_catalog.regclass, on_error_stop => true, check_toast => " + full + ") LIMIT 1";
+            return "SELECT pg_catalog.concat('block ', blkno, ': ', msg) FROM " + schema + ".verify_heapam("
+                    + relation.oid() + "::pg_catalog.regclass, true, " + full
+                    + ", 'none'::pg_catalog.text, NULL::bigint, NULL::bigint) LIMIT 1";
         }
-        // verify_heapam refuses all other access methods, such as pg_tde's. A scan reads every page too.
-        return "SELECT 'no rows were counted' FROM ONLY " + relation.name() + " HAVING pg_catalog.count(*) < 0";
+        // verify_heapam refuses all other access methods, such as pg_tde's. These read every page too.
+        // A SELECT would let the planner run functions of the owner's indexes as the superuser.
+        return switch (relation.kind()) {
+            case "r" -> "COPY " + relation.name() + relation.column() + " TO '/dev/null'";
+            case "m" ->
+                "VACUUM (DISABLE_PAGE_SKIPPING, INDEX_CLEANUP off, PROCESS_TOAST off, TRUNCATE off) " + relation.name();
+            default ->
+                "SELECT 'no rows were counted' FROM ONLY " + relation.name() + " HAVING pg_catalog.count(*) IS NULL";
+        };
     }
 }

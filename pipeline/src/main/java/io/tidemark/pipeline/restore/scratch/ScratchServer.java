@@ -13,6 +13,7 @@ import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.postgres.SessionSettings;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import java.io.IOException;
@@ -89,6 +90,7 @@ public final class ScratchServer {
                     ScratchServer trial = new ScratchServer(place, plan, client, role);
                     Optional<String> found = trial.in(
                             database,
+                            SessionMode.SQL,
                             "",
                             session -> await(session.query(SUPERUSERS)).rows().stream()
                                     .findFirst()
@@ -108,10 +110,24 @@ public final class ScratchServer {
 
     /** Runs steps in a new session of the superuser, whose transactions are read-only. */
     <T> T in(String database, Function<PostgresConnection, T> steps) {
-        return in(database, SESSION, steps);
+        return in(database, SessionMode.SQL, ownOptions(), steps);
     }
 
-    private <T> T in(String database, String options, Function<PostgresConnection, T> steps) {
+    /** Does the same for SQL of the user, with the search path, the role and the other settings of the database. */
+    <T> T asSetIn(String database, Function<PostgresConnection, T> steps) {
+        return in(database, SessionMode.USER_SQL, SESSION, steps);
+    }
+
+    private String ownOptions() {
+        return SESSION + " -c session_preload_libraries= " + SessionSettings.asOptions(major())
+                + (major() >= 17 ? " -c event_triggers=off" : "");
+    }
+
+    int major() {
+        return plan.draft().backup().cluster().postgres();
+    }
+
+    private <T> T in(String database, SessionMode mode, String options, Function<PostgresConnection, T> steps) {
         ConnectionSettings settings = ConnectionSettings.of(
                 Map.of(
                         "host",
@@ -125,7 +141,7 @@ public final class ScratchServer {
                         "options",
                         options),
                 Map.of());
-        PostgresConnection session = await(client.connect(settings.withDatabase(database), SessionMode.SQL));
+        PostgresConnection session = await(client.connect(settings.withDatabase(database), mode));
         try {
             return steps.apply(session.within(PATIENCE));
         } finally {
@@ -176,7 +192,7 @@ public final class ScratchServer {
                 "PGDATABASE",
                 database,
                 "PGOPTIONS",
-                SESSION);
+                ownOptions());
     }
 
     /** Returns the command with which a person connects. */

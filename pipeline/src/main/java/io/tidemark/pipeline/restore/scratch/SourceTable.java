@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * @param members the table itself, its partitions and the tables that inherit from it
  * @param columns those that can be loaded again, for SQL: generated ones are left out
  */
-record SourceTable(String database, String name, List<Member> members, String columns) {
+record SourceTable(String database, String name, List<Member> members, List<String> columns) {
     private static final String MEMBERS = """
   WITH RECURSIVE tree(oid, depth) AS (
       SELECT %s::pg_catalog.oid, 0 UNION SELECT inhrelid, depth + 1 FROM pg_catalog.pg_inherits JOIN tree ON inhparent = tree.oid)
@@ -83,18 +83,18 @@ record SourceTable(String database, String name, List<Member> members, String co
                         value(row, 3),
                         value(row, 4)))
                 .toList();
-        String columns = awaitList(session.rows("SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = " + oid
-                        + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum"))
+        List<String> columns = awaitList(session.rows("SELECT attname FROM pg_catalog.pg_attribute WHERE attrelid = "
+                        + oid + " AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY attnum"))
                 .stream()
                 .map(row -> quoted(value(row, 0)))
-                .collect(Collectors.joining(", "));
+                .toList();
         if (members.isEmpty()) {
             throw new RefusedForSafety("a temporary table has no rows in a backup");
         }
         return new SourceTable(database, members.get(0).name(), members, columns);
     }
 
-    private static String quoted(String name) {
+    static String quoted(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
@@ -114,6 +114,14 @@ record SourceTable(String database, String name, List<Member> members, String co
                         member.name() + " is unlogged: its rows are in no backup, and recovery has emptied it");
             }
         }
+    }
+
+    /** Returns the names of the members that have rows of their own. */
+    List<String> stored() {
+        return members.stream()
+                .filter(member -> member.kind().equals("r"))
+                .map(Member::name)
+                .toList();
     }
 
     boolean isEncrypted() {

@@ -45,7 +45,7 @@ public record SqlCheck(String name, String database, String query) {
     /** Runs the query in a session of its own, so that no check changes the settings of another. */
     public CheckResult run(ScratchServer server) {
         try {
-            return judged(server.in(database, session -> {
+            return judged(server.asSetIn(database, session -> {
                 // After its first query, a transaction cannot become read-write any more.
                 awaitDone(session.query("BEGIN READ ONLY; SELECT 1"));
                 return await(session.query(query));

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +22,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -30,9 +34,15 @@ import reactor.core.publisher.Mono;
  * Writes tables of a scratch server into one new file with mode 0600. The file gets its name only when it is durable and has as many
  * rows as the tables.
  *
+ * <p>Tables are read with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are the
+ * owner's code.
+ *
  * @param out the file, absolute
  */
 public record TableExport(List<WantedName> tables, Format format, Path out, Plaintext plaintext) {
+    /** Without these settings, the database that loads a file could read some values differently. */
+    public static final String FOR_LOADING = "SET array_nulls = on; SET xmloption = content;";
+
     private static final int MOST_ERROR_BYTES = 4096;
 
     /** What the file contains. */
@@ -104,7 +114,7 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
                 .map(SourceTable.Member::name)
                 .distinct()
                 .toList();
-        long rows = server.in(first.database(), session -> count(session, names));
+        long rows = server.in(first.database(), session -> count(session, all));
         Path partial = out.resolveSibling("." + server.place().root().getFileName() + ".partial");
         try {
             server.place().alsoRemove(partial);
@@ -113,7 +123,13 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
             if (pgDump == null) {
                 copy(server, first, partial);
             } else {
-                dump(server, first.database(), names, pgDump, partial);
+                List<SourceSequence> sequences =
+                        server.in(first.database(), session -> SourceSequence.of(session, names));
+                Files.writeString(partial, FOR_LOADING + "\n");
+                dump(server, first.database(), dumpCommand(pgDump, names, sequences), partial);
+                for (SourceSequence sequence : sequences) {
+                    Files.writeString(partial, sequence.forward(), StandardOpenOption.APPEND);
+                }
             }
             long written = format == Format.CSV ? WrittenRows.inCsv(partial) : WrittenRows.inScript(partial);
             if (written != rows) {
@@ -129,39 +145,52 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
         }
     }
 
-    private static long count(PostgresConnection session, List<String> names) {
-        long rows = 0;
-        for (String name : names) {
-            rows += Long.parseLong(ScratchServer.value(
-                    await(session.query("SELECT pg_catalog.count(*) FROM ONLY " + name))
-                            .single(),
-                    0));
+    private static long count(PostgresConnection session, List<SourceTable> tables) {
+        Map<String, Long> rows = new HashMap<>();
+        for (SourceTable table : tables) {
+            String column =
+                    table.columns().isEmpty() ? "" : " (" + table.columns().get(0) + ")";
+            for (String name : table.stored()) {
+                rows.put(
+                        name,
+                        await(session.query("COPY " + name + column + " TO '/dev/null'"))
+                                .affected());
+            }
         }
-        return rows;
+        return rows.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** The server writes the file itself: it runs as the same user. The settings make every value exact, and the same in each locale. */
+    /** The server writes the file itself: it runs as the same user. */
     private static void copy(ScratchServer server, SourceTable table, Path file) {
-        server.in(
-                table.database(),
-                session -> await(session.query(
-                        "SET datestyle = ISO; SET intervalstyle = postgres; SET extra_float_digits = 3; COPY (SELECT "
-                                + table.columns() + " FROM " + table.name() + ") TO "
-                                + ScratchServer.literal(file.toString()) + " (FORMAT csv, HEADER, ENCODING 'UTF8')")));
+        String header =
+                table.columns().stream().map(column -> "NULL AS " + column).collect(Collectors.joining(", "));
+        String columns = table.columns().isEmpty() ? "" : " (" + String.join(", ", table.columns()) + ")";
+        String to = " TO PROGRAM " + ScratchServer.literal("command -p cat >>" + ShellWord.of(file))
+                + " (FORMAT csv, ENCODING 'UTF8'";
+        String statements = "COPY (SELECT " + header + " WHERE false)" + to + ", HEADER)"
+                + table.stored().stream()
+                        .map(name -> "; COPY " + name + columns + to + ")")
+                        .collect(Collectors.joining());
+        server.in(table.database(), session -> await(session.query(statements)));
     }
 
-    private void dump(ScratchServer server, String database, List<String> names, Path pgDump, Path file)
-            throws IOException {
+    private List<String> dumpCommand(Path pgDump, List<String> names, List<SourceSequence> sequences) {
         List<String> command =
                 new ArrayList<>(List.of(pgDump.toString(), "--no-password", "--strict-names", "--encoding=UTF8"));
         if (format == Format.DATA_ONLY) {
             command.add("--data-only");
         }
         names.forEach(name -> command.add("--table=" + name));
+        sequences.forEach(sequence -> command.add("--exclude-table-data=" + sequence.name()));
+        return command;
+    }
+
+    private static void dump(ScratchServer server, String database, List<String> command, Path file)
+            throws IOException {
         Path errors = server.place().root().resolve("pg_dump.log");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(server.place().root().toFile())
-                .redirectOutput(file.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile()))
                 .redirectError(errors.toFile());
         // PGHOSTADDR or PGSERVICE would lead to another server.
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
@@ -177,7 +206,7 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
         if (process.exitValue() != 0) {
             try (InputStream said = Files.newInputStream(errors)) {
                 throw new PostgresFailed(
-                        pgDump + " ended with exit code " + process.exitValue() + "; no file was made",
+                        command.get(0) + " ended with exit code " + process.exitValue() + "; no file was made",
                         null,
                         null,
                         new String(said.readNBytes(MOST_ERROR_BYTES), StandardCharsets.UTF_8)

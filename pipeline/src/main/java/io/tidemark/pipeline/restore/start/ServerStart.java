@@ -184,7 +184,7 @@ public final class ServerStart {
             throw new PostgresFailed(
                     "the server runs, but only a session can tell whether it has paused at the target: "
                             + refused.getMessage(),
-                    "ask it yourself: SELECT pg_get_wal_replay_pause_state()",
+                    "ask it yourself: SELECT pg_catalog.pg_get_wal_replay_pause_state()",
                     refused);
         }
         try {

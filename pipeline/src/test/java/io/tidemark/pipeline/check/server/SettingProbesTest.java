@@ -208,7 +208,7 @@ final class SettingProbesTest {
         assertThat(finding.text()).contains("takes three arguments", "still encrypted");
         assertThat(finding.hint())
                 .isEqualTo("ALTER SYSTEM SET archive_command = '/opt/tidemark/bin/tidemark archive-push --config "
-                        + "/etc/tidemark/tidemark.yaml --cluster prod %p'; SELECT pg_reload_conf();");
+                        + "/etc/tidemark/tidemark.yaml --cluster prod %p'; SELECT pg_catalog.pg_reload_conf();");
     }
 
     @Test
