@@ -4,14 +4,13 @@ import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallHandler;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
+import io.tidemark.pipeline.daemon.protocol.CallerView;
 import io.tidemark.pipeline.daemon.protocol.Told;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.json.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -103,10 +102,12 @@ final class Reception implements CallHandler {
         }
         Path directory = call.workingDirectory();
         try {
-            Map<String, Object> here = Files.readAttributes(directory, "unix:dev,ino");
-            boolean same = Long.valueOf(call.place().device()).equals(here.get("dev"))
-                    && Long.valueOf(call.place().inode()).equals(here.get("ino"));
-            return same ? null : "the daemon sees another directory under the name " + directory;
+            if (!call.place().isAt(directory)) {
+                return "the daemon sees another directory under the name " + directory;
+            }
+            return CallerView.of(call).isPresent()
+                    ? null
+                    : "the daemon cannot see the caller's process, so it cannot know that both see the same disks";
         } catch (IOException e) {
             return "the daemon cannot see the directory " + directory + ": " + SystemWords.of(e);
         }

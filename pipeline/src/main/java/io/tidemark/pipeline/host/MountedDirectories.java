@@ -41,6 +41,26 @@ public final class MountedDirectories {
         return words(MOUNTED, MOUNTED_POINT);
     }
 
+    /** Returns the device of a path and its place in that file system, from a file like {@link #MOUNTED}. Blocks. */
+    public static String source(Path mounts, Path path) throws IOException {
+        String found = "";
+        int longest = 0;
+        for (String line : new String(Files.readAllBytes(mounts), StandardCharsets.UTF_8)
+                .lines()
+                .toList()) {
+            String point = asPrefix(word(line, MOUNTED_POINT));
+            if (point.length() >= longest && (path + "/").startsWith(point)) {
+                longest = point.length();
+                found = word(line, 2) + asPrefix(word(line, 3)) + (path + "/").substring(longest);
+            }
+        }
+        return found;
+    }
+
+    private static String asPrefix(String directory) {
+        return directory.endsWith("/") ? directory : directory + "/";
+    }
+
     private static String word(String line, int number) {
         String[] words = line.split("[ \t]+", -1);
         return words.length <= number

@@ -100,6 +100,11 @@ public final class ArchiveGetCommand implements Verb {
         return Path.of(file);
     }
 
+    /** Returns where the file is written. */
+    public Path destination() {
+        return Path.of(path);
+    }
+
     @Override
     public ExitCode run(CommandContext context) {
         NextCall next = new NextCall(context);

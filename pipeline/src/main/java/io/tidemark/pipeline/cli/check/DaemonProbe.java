@@ -51,7 +51,7 @@ record DaemonProbe(DaemonRules rules, Path client, Mono<String> status) implemen
                             + Printable.of(String.join(
                                     "; ",
                                     calls.getAsJsonObject("declinedBecause").keySet())) + ")" + SLOW,
-                    "name credentials by file:, or give the daemon the same installation and environment as PostgreSQL");
+                    "name credentials by file:, or give the daemon the same installation, environment and mounts as PostgreSQL");
         } else {
             report.ok("it runs, and has answered " + Plural.of(done, "call"));
         }

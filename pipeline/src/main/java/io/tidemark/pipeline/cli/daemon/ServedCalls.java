@@ -29,6 +29,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,14 @@ final class ServedCalls implements CallHandler {
             @Nullable Instant asOf,
             Function<Service, Mono<CallOutcome>> work) {
         EffectiveConfiguration asked = callers.of(call, invocation.options());
+        Path file = invocation.verb() instanceof ArchiveGetCommand get
+                ? get.destination()
+                : ((ArchivePushCommand) invocation.verb()).file();
+        Optional<Path> different = SharedPaths.firstDifferent(
+                call, asked, asked.configuration().cluster(invocation.options().cluster()), file);
+        if (different.isPresent()) {
+            return declined(Printable.of("the daemon has other mounts than the caller at " + different.get()));
+        }
         return asOf == null && asked.configuration().archivesLike(own.configuration())
                 ? work.apply(own)
                 : others.use(asked, own.context().effective(), asOf, work);

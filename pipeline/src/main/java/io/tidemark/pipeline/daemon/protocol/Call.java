@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.protocol;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,13 @@ public record Call(
 
     /** Device and inode of a directory, which do not depend on mounts. */
     public record Place(long device, long inode) {
+        /** Whether a path leads to this directory. Blocks. */
+        public boolean isAt(Path directory) throws IOException {
+            Map<String, Object> here = Files.readAttributes(directory, "unix:dev,ino");
+            return Long.valueOf(device).equals(here.get("dev"))
+                    && Long.valueOf(inode).equals(here.get("ino"));
+        }
+
         @Override
         public String toString() {
             return device + ":" + inode;
