@@ -36,7 +36,8 @@ final class RootCommand {
             names = "--cluster",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description = "The cluster's name in the configuration; not needed if only one is configured.")
+            description =
+                    "The cluster's name in the configuration; not needed if only one is configured, or for default-cluster.")
     @Nullable
     String cluster;
 

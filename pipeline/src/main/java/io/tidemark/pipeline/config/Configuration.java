@@ -3,6 +3,7 @@ package io.tidemark.pipeline.config;
 import io.tidemark.pipeline.failure.UsageError;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,8 @@ public record Configuration(
         RestoreSettings restore,
         Limits limits,
         CompressionSettings compression,
-        DaemonRules daemon) {
+        DaemonRules daemon,
+        @Nullable String defaultCluster) {
 
     public Configuration {
         clusters = Collections.unmodifiableSortedMap(new TreeMap<>(clusters));
@@ -32,7 +34,7 @@ public record Configuration(
     /**
      * Returns the cluster that the command works on.
      *
-     * @param name from {@code --cluster}. It may be null if exactly one cluster is configured. If no cluster is configured, a
+     * @param name from {@code --cluster}. It may be null if exactly one cluster is configured, or a default. If there is none, a
      *     name alone is enough, because a restore needs no more than that
      */
     public ClusterSettings cluster(@Nullable String name) {
@@ -45,6 +47,9 @@ public record Configuration(
                     "name one in the configuration file, or with --set cluster.<name>.data-directory=DIR");
         }
         if (name == null) {
+            if (defaultCluster != null) {
+                return cluster(defaultCluster);
+            }
             if (clusters.size() > 1) {
                 throw new UsageError("several clusters are configured: " + names(clusters), "say which with --cluster");
             }
@@ -97,6 +102,7 @@ public record Configuration(
     public boolean archivesLike(Configuration other) {
         return archived(clusters).equals(archived(other.clusters))
                 && stored(repositories).equals(stored(other.repositories))
+                && Objects.equals(defaultCluster, other.defaultCluster)
                 && keys.equals(other.keys)
                 && archivePush.equals(other.archivePush)
                 && archiveGet.equals(other.archiveGet)

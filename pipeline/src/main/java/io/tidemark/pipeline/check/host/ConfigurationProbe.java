@@ -1,14 +1,11 @@
 package io.tidemark.pipeline.check.host;
 
-import static io.tidemark.pipeline.control.Await.await;
-
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
-import io.tidemark.pipeline.failure.FailureKind;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import reactor.core.publisher.Mono;
 
 /**
  * Reports what is configured and where it comes from. It does not check whether others can write the file: reading the
@@ -26,24 +22,6 @@ public record ConfigurationProbe(
         implements Probe {
     /** The line number after a file's name. */
     private static final Pattern IN_FILE = Pattern.compile(":[0-9]+$");
-
-    /**
-     * Checks whether a service takes the backups that are scheduled.
-     *
-     * @param taking whether a service on this host takes backups of the cluster
-     */
-    public static void schedule(ProbeReport report, ClusterSettings cluster, Mono<Boolean> taking) {
-        if (await(taking)) {
-            report.ok("the service takes the scheduled backups");
-        } else {
-            report.fail(
-                    FailureKind.USAGE,
-                    "backups are scheduled in cluster." + cluster.name()
-                            + ".backup, but this user has no service running to take them",
-                    "start the service (systemctl enable --now tidemark), or remove the schedule and run"
-                            + " `tidemark backup` from cron");
-        }
-    }
 
     /** Returns when the configuration file was last written; the epoch if there is none. Blocks. */
     public static Instant changed(EffectiveConfiguration effective) {

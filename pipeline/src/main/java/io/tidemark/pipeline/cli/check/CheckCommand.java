@@ -8,7 +8,6 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
-import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.CarriedConfiguration;
@@ -103,16 +102,15 @@ public final class CheckCommand implements Verb {
         ExpectedCommand archiveCommand = archiveCommand(context, cluster);
         Instant begun = context.clock().instant();
         List<Finding> findings = new ArrayList<>();
-        Mono<String> status = daemonStatus(context).cache();
+        ServiceProbe service = ServiceProbe.of(context);
         new CheckOperation(context, cluster, deadline, dryRun ? Mode.DRY_RUN : Mode.TRY)
                 .run(
                         archiveCommand,
-                        status.map(said -> HostMetrics.takesBackups(said, cluster.name()))
-                                .defaultIfEmpty(false),
+                        service,
                         new DaemonProbe(
                                 context.configuration().daemon(),
                                 context.installation().libraries().resolve("tidemark-client"),
-                                status),
+                                service.status()),
                         finding -> {
                             if (isExpected.test(finding)) {
                                 return;
@@ -133,7 +131,7 @@ public final class CheckCommand implements Verb {
     }
 
     /** Returns the status of this user's daemon as JSON; empty if none runs. */
-    private static Mono<String> daemonStatus(CommandContext context) {
+    static Mono<String> daemonStatus(CommandContext context) {
         return Mono.fromCallable(() -> {
                     StringBuilder said = new StringBuilder();
                     return new RunningDaemon(SocketPlace.allOfThisProcess(System.getenv()), context.files())

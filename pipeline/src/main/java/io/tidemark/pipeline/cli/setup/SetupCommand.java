@@ -8,16 +8,17 @@ import static java.util.Objects.requireNonNullElse;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.Confirmation;
-import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
 import io.tidemark.pipeline.extras.setup.RepositoryAddress;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitReport;
-import io.tidemark.pipeline.postgres.ServerSigns;
+import io.tidemark.pipeline.maintenance.init.Initialise;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,9 @@ import picocli.CommandLine.Option;
                         + " It replaces no key and no other archiver, and restarts nothing. Run it again after the restart: it then checks, and takes the first backup.",
         footer = {
             "sudo -u postgres tidemark setup --repository /backup/tidemark",
-            "sudo -u postgres tidemark setup --repository s3://pg-backups/prod --region eu-west-3"
+            "sudo -u postgres tidemark setup --repository s3://pg-backups/prod --region eu-west-3",
+            "sudo -u postgres tidemark setup --cluster sales    adds a second server",
+            "sudo -u postgres tidemark setup --new-system       after pg_upgrade"
         })
 public final class SetupCommand implements Verb {
     private static final String UNDONE = "nothing was set up";
@@ -80,6 +83,12 @@ public final class SetupCommand implements Verb {
     @Nullable
     String connection;
 
+    @Option(
+            names = "--new-system",
+            description =
+                    "The running server replaces the cluster's old one, as after a major upgrade or its rollback.")
+    boolean newSystem;
+
     @Option(names = "--yes", description = "Carry out the plan without asking.")
     boolean yes;
 
@@ -98,17 +107,18 @@ public final class SetupCommand implements Verb {
     }
 
     private ExitCode begin(CommandContext context, Path file) {
+        if (newSystem) {
+            throw new UsageError(
+                    "--new-system is for a cluster that is set up, and " + file + " does not exist",
+                    "name its file with --config");
+        }
         if (repository == null) {
             throw new UsageError(
                     "setup needs to know where the backups go",
                     "tidemark setup --repository /backup/tidemark, or --repository s3://BUCKET/PREFIX");
         }
         RepositoryAddress address = address(context, repository);
-        LocalServer server = LocalServer.find(
-                dataDirectory == null
-                        ? null
-                        : context.workingDirectory().resolve(dataDirectory).normalize(),
-                connection);
+        LocalServer server = LocalServer.find(namedDirectory(context), connection);
         NewInstallation installation = new NewInstallation(
                 file,
                 requireNonNullElse(context.options().cluster(), "main"),
@@ -126,32 +136,84 @@ public final class SetupCommand implements Verb {
             return ExitCode.DONE;
         }
         installation.makeKeys(privateKey, context.random(), context.files());
-        InitReport made = steps.makeRepository();
+        InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED);
         installation.write(made.root());
         steps.printSheet(made);
-        return new SetupSteps(SetupSteps.with(context, installation.text(), List.of()), server).finish();
+        return new SetupSteps(SetupSteps.with(context, installation.text(), List.of()), server)
+                .finish(SetupSteps.Backup.IF_NONE);
     }
 
-    /** The configuration that exists is used as it is. */
+    private @Nullable Path namedDirectory(CommandContext context) {
+        return dataDirectory == null
+                ? null
+                : context.workingDirectory().resolve(dataDirectory).normalize();
+    }
+
     private ExitCode goOn(CommandContext context, Path file) {
         CommandContext configured = SetupSteps.with(context, context.effective().file(), List.of());
-        ClusterSettings cluster = configured.cluster();
         if (repository != null && !address(context, repository).isIn(configured.effective())) {
             throw new RefusedForSafety(
-                    file + " exists and has another repository, and setup changes no configuration",
+                    file + " exists and has another repository, which all its clusters use",
                     "leave --repository out to continue with that one. To add a repository: docs/repositories.md");
         }
-        Path data = dataDirectory == null
-                ? cluster.dataDirectory()
-                : context.workingDirectory().resolve(dataDirectory).normalize();
-        if (data == null || cluster.dataDirectory() == null || !ServerSigns.isSame(data, cluster.dataDirectory())) {
-            throw new RefusedForSafety(
-                    file + " exists and is not for this server, and setup changes no configuration",
-                    "set cluster." + cluster.name() + ".data-directory there, or name a new file with --config");
+        String name = context.options().cluster();
+        ServerChoice choice = new ServerChoice(configured, namedDirectory(context), connection);
+        if (newSystem) {
+            return replace(configured, choice);
         }
-        SetupSteps steps = new SetupSteps(
-                configured, LocalServer.find(data, connection == null ? cluster.connection() : connection));
+        return name == null || configured.configuration().clusters().containsKey(name)
+                ? complete(configured, choice.configured())
+                : add(configured, name, choice.added());
+    }
+
+    /** The file is written after the repository is made, so a service never meets a cluster that has none. */
+    private ExitCode add(CommandContext context, String name, LocalServer server) {
+        ChangedConfiguration changed = ChangedConfiguration.adding(
+                context.effective(), name, server, context.options().set());
+        changed.requireWritable();
+        SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
+        steps.requireFreeToAdd();
+        steps.printChange(
+                changed, "cluster " + name + " is added, with the same repository key and recovery key as the others");
+        if (!mayGoOn(context)) {
+            return ExitCode.DONE;
+        }
+        InitReport made = steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.WAIVED);
+        changed.set("root", made.root());
+        changed.write();
+        steps.printSheet(made);
+        return new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server)
+                .finish(SetupSteps.Backup.IF_NONE);
+    }
+
+    private ExitCode replace(CommandContext context, ServerChoice choice) {
+        String name = context.cluster().name();
+        ChangedConfiguration changed = new ChangedConfiguration(
+                context.effective(), name, context.options().set());
+        LocalServer server = choice.successor(changed);
+        changed.requireWritable();
+        SetupSteps steps = new SetupSteps(SetupSteps.with(context, changed.text(), List.of()), server);
+        if (!steps.hasRepository()) {
+            throw new RefusedForSafety("a repository of cluster " + name + " is missing", "tidemark check says which");
+        }
+        steps.printChange(
+                changed,
+                "this server replaces the old one of cluster " + name + "; keys, recovery sheet and old backups stay");
+        if (!mayGoOn(context)) {
+            return ExitCode.DONE;
+        }
+        steps.makeRepository(InitAdmission.Mode.ADMIT, Initialise.RecoveryKey.WAIVED);
+        changed.write();
+        return steps.finish(SetupSteps.Backup.ALWAYS);
+    }
+
+    /** Does what is still missing for a cluster, and leaves the configuration as it is. */
+    private ExitCode complete(CommandContext context, LocalServer server) {
+        SetupSteps steps = new SetupSteps(context, server);
         boolean hasRepository = steps.hasRepository();
+        if (hasRepository) {
+            steps.requireKnownSystem();
+        }
         if (!hasRepository || steps.changesServer() || dryRun) {
             steps.printPlan(null, null);
             if (!mayGoOn(context)) {
@@ -159,9 +221,9 @@ public final class SetupCommand implements Verb {
             }
         }
         if (!hasRepository) {
-            steps.printSheet(steps.makeRepository());
+            steps.printSheet(steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED));
         }
-        return steps.finish();
+        return steps.finish(SetupSteps.Backup.IF_NONE);
     }
 
     private RepositoryAddress address(CommandContext context, String text) {

@@ -2,14 +2,17 @@ package io.tidemark.pipeline.cli.setup;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
+import io.tidemark.pipeline.cli.check.ServiceProbe;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -23,8 +26,10 @@ import io.tidemark.pipeline.engine.Occasion;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.engine.operation.upkeep.InitOperation;
 import io.tidemark.pipeline.extras.setup.ArchiveSettings;
+import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.maintenance.init.InitAdmission;
@@ -39,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +58,13 @@ final class SetupSteps {
     private final ArchiveSettings settings;
     private final Map<String, String> changes;
     private final PrintStream out;
+
+    /** When setup takes a backup. */
+    enum Backup {
+        IF_NONE,
+        /** After an upgrade was rolled back, the system has backups, but a new one shows that it is production again. */
+        ALWAYS
+    }
 
     /** Asks the server for its settings. Fails if it has another archiver. */
     SetupSteps(CommandContext context, LocalServer server) {
@@ -107,6 +120,29 @@ final class SetupSteps {
                 .toList();
     }
 
+    /** Fails if the server archives for another cluster, or if the new cluster's directories cannot be made. */
+    void requireFreeToAdd() {
+        settings.requireNoOtherThan(
+                CheckCommand.archiveCommand(context, cluster).text());
+        directories().forEach(NewInstallation::requireWritable);
+    }
+
+    /** Fails if another system has taken the place of the one that the repositories know. */
+    void requireKnownSystem() {
+        try {
+            repositories().forEach(one -> awaitDone(Systems.requireAdmitted(context.store(cluster, one), system())));
+        } catch (IntegrityFailed other) {
+            throw new IntegrityFailed(
+                    String.valueOf(other.getMessage()),
+                    "after a major upgrade: " + command("setup") + " --new-system",
+                    other);
+        }
+    }
+
+    private SystemIdentifier system() {
+        return DataDirectorySystem.read(server.dataDirectory()).orElseThrow();
+    }
+
     boolean changesServer() {
         return !changes.isEmpty() && !server.isUnderPatroni();
     }
@@ -121,8 +157,7 @@ final class SetupSteps {
 
     /** @param installation null if the configuration exists */
     void printPlan(@Nullable NewInstallation installation, @Nullable Path privateKey) {
-        line("server", settings.described() + " in " + server.dataDirectory());
-        repositories().forEach(one -> line("repository", one.place().of(cluster.name())));
+        printPlaces();
         line(
                 "configuration",
                 context.effective().file().name()
@@ -142,8 +177,36 @@ final class SetupSteps {
                     .forEach(line ->
                             line(line.key().contains(".retention.") ? "retention" : "schedule", explained(line)));
         }
+        printSettings();
+    }
+
+    /** Prints the plan for a change of a configuration that exists. */
+    void printChange(ChangedConfiguration changed, String meaning) {
+        printPlaces();
+        line("plan", meaning);
+        line(
+                "configuration",
+                context.effective().file().name() + (changed.changes().isEmpty() ? " stays as it is" : " gets:"));
+        changed.changes().forEach((key, value) -> line("", key + ": " + value));
+        printSettings();
+    }
+
+    private void printPlaces() {
+        line("server", settings.described() + " in " + server.dataDirectory());
+        repositories().forEach(one -> line("repository", one.place().of(cluster.name())));
+    }
+
+    private void printSettings() {
+        if (cluster.schedule().isSet()) {
+            ServiceProbe.of(context).otherFile().ifPresent(this::warnOfOtherFile);
+        }
         changes.forEach((name, value) -> line(
                 server.isUnderPatroni() ? "for Patroni" : "setting", name + " = '" + value.replace("'", "''") + "'"));
+    }
+
+    private void warnOfOtherFile(Path served) {
+        line("WARNING", "the service reads " + served + ", so it takes NO scheduled backups of this server");
+        line("", ServiceProbe.advice(served));
     }
 
     private String explained(EffectiveConfiguration.Line line) {
@@ -161,11 +224,11 @@ final class SetupSteps {
         out.println(String.format(Locale.ROOT, "%-16s%s", label, Printable.of(text)));
     }
 
-    InitReport makeRepository() {
+    InitReport makeRepository(InitAdmission.Mode mode, Initialise.RecoveryKey recoveryKey) {
         InitOperation init = new InitOperation(context, cluster);
         init.requirePlaces();
         repositoryDirectories().forEach(NewInstallation::makeDirectory);
-        return init.run(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED, () -> {});
+        return init.run(mode, recoveryKey, () -> {});
     }
 
     void printSheet(InitReport made) {
@@ -175,7 +238,7 @@ final class SetupSteps {
     }
 
     /** Lets the server archive. If it does so already, checks everything and takes the first backup. */
-    ExitCode finish() {
+    ExitCode finish(Backup backup) {
         if (changesServer()) {
             inSession(session -> {
                 ArchiveSettings.apply(session, changes);
@@ -197,14 +260,17 @@ final class SetupSteps {
         if (!settings.isArchiving() || changes.containsKey("max_wal_senders")) {
             line(server.isUnderPatroni() ? "then" : "next", server.restartCommand());
         } else if (changes.isEmpty() || !server.isUnderPatroni()) {
-            return checkAndBackUp();
+            return checkAndBackUp(backup);
         }
-        line("then", command("setup"));
+        line(
+                "then",
+                command("setup")
+                        + (backup == Backup.ALWAYS ? " --new-system    # this server has no backup until then" : ""));
         return ExitCode.DONE;
     }
 
-    private ExitCode checkAndBackUp() {
-        boolean hasBackup = hasBackup();
+    private ExitCode checkAndBackUp(Backup backup) {
+        boolean hasBackup = backup == Backup.IF_NONE && hasBackup();
         // The service is started after setup, and the first backup comes next.
         ExitCode checked = new CheckCommand()
                 .runBriefly(
@@ -221,20 +287,34 @@ final class SetupSteps {
         }
         out.println();
         if (cluster.root() == null) {
-            line("next", "tidemark init prints the root: put it into the configuration");
+            line("next", command("init") + " prints the root: put it into the configuration");
         }
         if (cluster.schedule().isSet()) {
-            line("next", "sudo systemctl enable --now tidemark    # the service takes the scheduled backups");
+            ServiceProbe service = ServiceProbe.of(context);
+            Optional<Path> other = service.otherFile();
+            if (other.isPresent()) {
+                warnOfOtherFile(other.get());
+                return ExitCode.USAGE;
+            }
+            if (service.runs()) {
+                line("schedule", "the running service takes the scheduled backups");
+            } else {
+                line("next", "sudo systemctl enable --now tidemark    # the service takes the scheduled backups");
+                if (!service.file().equals(ConfigurationReader.file(null, Map.of(), context.workingDirectory()))) {
+                    line(
+                            "note",
+                            "the service reads only one file, so it needs --config " + ShellWord.of(service.file()));
+                }
+            }
         }
         line("next", command("rehearse") + "    # proves that a restore works");
         return ExitCode.DONE;
     }
 
     private boolean hasBackup() {
-        SystemIdentifier system =
-                DataDirectorySystem.read(server.dataDirectory()).orElseThrow();
+
         try (Repository repository = await(context.open(cluster, repositories().get(0)))) {
-            return !new Inventory(repository, system).unexpired().isEmpty();
+            return !new Inventory(repository, system()).unexpired().isEmpty();
         }
     }
 
@@ -242,6 +322,7 @@ final class SetupSteps {
         return "tidemark " + verb
                 + (context.options().config() == null
                         ? ""
-                        : " --config " + ShellWord.of(context.effective().file().name()));
+                        : " --config " + ShellWord.of(context.effective().file().name()))
+                + (context.configuration().clusters().size() > 1 ? " --cluster " + cluster.name() : "");
     }
 }

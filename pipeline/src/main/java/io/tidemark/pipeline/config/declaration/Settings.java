@@ -18,6 +18,14 @@ import java.util.Optional;
  * the template all use this list.
  */
 public final class Settings {
+    public static final Setting<String> DEFAULT_CLUSTER = new Setting<>(
+            "default-cluster",
+            new SettingType.NameText("a cluster"),
+            null,
+            Disclosure.OPEN,
+            "The cluster of commands without `--cluster`, if several are configured. `setup` sets it to the first one when it adds a second.",
+            "prod");
+
     public static final Setting<Path> DATA_DIRECTORY = new Setting<>(
             "cluster.*.data-directory",
             new SettingType.AbsolutePath(),
@@ -287,6 +295,7 @@ public final class Settings {
 
     /** All settings, in the order in which the documentation shows them. */
     public static final List<Setting<?>> ALL = all(List.of(
+            DEFAULT_CLUSTER,
             DATA_DIRECTORY,
             ROOT,
             NODE,

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns written values into the records of package config. It checks the rules that concern several values together.
@@ -96,8 +97,18 @@ final class ConfigurationBuilder {
                 new DaemonRules(
                         values.required(DaemonSettings.START),
                         values.required(DaemonSettings.IDLE),
-                        values.required(DaemonSettings.METRICS)));
+                        values.required(DaemonSettings.METRICS)),
+                defaultCluster());
         return new EffectiveConfiguration(configuration, values.lines(), remarks, file);
+    }
+
+    private @Nullable String defaultCluster() {
+        String name = values.orNull(Settings.DEFAULT_CLUSTER);
+        if (name != null && !values.clusters().contains(name)) {
+            String key = Settings.DEFAULT_CLUSTER.key();
+            faults.add(values.originOf(key), key + ": there is no cluster." + name);
+        }
+        return name;
     }
 
     private ClusterSettings cluster(String name) {

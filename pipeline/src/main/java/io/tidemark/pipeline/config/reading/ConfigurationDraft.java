@@ -116,6 +116,11 @@ public final class ConfigurationDraft {
         });
     }
 
+    /** Returns a value as YAML. */
+    static String scalar(String value) {
+        return written(new Line(value, ""));
+    }
+
     private static String written(Line line) {
         String value = line.value();
         boolean plain = value.equals("{}")

@@ -132,8 +132,8 @@ public final class ConfigurationReader {
     }
 
     /**
-     * Reads variables such as {@code TIDEMARK_CLUSTER__PROD__DATA_DIRECTORY}. A variable without {@code __} sets nothing; if it
-     * was probably meant for a setting, a warning says so.
+     * Reads variables such as {@code TIDEMARK_CLUSTER__PROD__DATA_DIRECTORY}. A variable without {@code __} sets nothing, except
+     * for {@code TIDEMARK_DEFAULT_CLUSTER}; if it was probably meant for a setting, a warning says so.
      */
     private void readEnvironment(Map<String, String> environment) {
         Map<String, String> seen = new HashMap<>();
@@ -141,7 +141,8 @@ public final class ConfigurationReader {
             if (!variable.regionMatches(/* ignoreCase= */ true, 0, PREFIX, 0, PREFIX.length())) {
                 continue;
             }
-            if (!variable.startsWith(PREFIX) || variable.indexOf("__") < 0) {
+            if (!variable.startsWith(PREFIX)
+                    || (variable.indexOf("__") < 0 && !variable.equals(PREFIX + "DEFAULT_CLUSTER"))) {
                 if (!OWN.contains(variable)) {
                     StrayVariable.remark(variable, OWN).ifPresent(remarks::add);
                 }

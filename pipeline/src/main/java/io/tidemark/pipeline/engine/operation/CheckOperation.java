@@ -81,9 +81,9 @@ public final class CheckOperation {
      * Passes each finding on as soon as it is known, in the order of the probes. If a probe fails, that is a finding too.
      *
      * @param archiveCommand that the server should have
-     * @param scheduled whether a service on this host takes the cluster's backups
+     * @param scheduled checks whether a service on this host takes the cluster's backups
      */
-    public void run(ExpectedCommand archiveCommand, Mono<Boolean> scheduled, Probe daemon, Consumer<Finding> findings) {
+    public void run(ExpectedCommand archiveCommand, Probe scheduled, Probe daemon, Consumer<Finding> findings) {
         List<RepositorySettings> settings = context.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(this::repository).toList();
@@ -102,7 +102,7 @@ public final class CheckOperation {
                 "certificates",
                 new CertificatesProbe(keyServices, context.keys().vaults(), context.clock()));
         if (cluster.schedule().isSet()) {
-            run.add("schedule", report -> ConfigurationProbe.schedule(report, cluster, scheduled));
+            run.add("schedule", scheduled);
         }
         run.add("daemon", daemon);
         addServer(run, state, archiveCommand, keyServices);

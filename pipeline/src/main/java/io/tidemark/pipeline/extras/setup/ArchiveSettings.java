@@ -126,6 +126,17 @@ public record ArchiveSettings(String version, Map<String, String> running, Map<S
         return changes;
     }
 
+    /** Fails if the server archives with Tidemark, but not with this command. Its WAL would not reach a cluster that is added. */
+    public void requireNoOtherThan(String command) {
+        String present = next(COMMAND);
+        if (!PLACEHOLDERS.contains(present) && !present.equals(command)) {
+            throw new RefusedForSafety(
+                    "the server archives as another cluster, or by another configuration: " + COMMAND + " = '" + present
+                            + "'",
+                    "if that archive needs no more WAL: ALTER SYSTEM SET archive_command = ''; then run setup again");
+        }
+    }
+
     /** Writes settings into postgresql.auto.conf, and reloads. */
     public static void apply(PostgresConnection session, Map<String, String> changes) {
         changes.forEach((name, value) -> awaitDone(session.query("ALTER SYSTEM SET " + name + " = E'"

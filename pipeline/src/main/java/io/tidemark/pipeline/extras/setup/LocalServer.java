@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.extras.setup;
 
+import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
@@ -13,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +37,50 @@ public record LocalServer(Path dataDirectory, String connection) {
         try {
             Path data = named == null ? only(ServerSigns.dataDirectories()) : named;
             requireOwner(data);
-            Map<String, String> address = new HashMap<>(RunningServer.address(data)
-                    .orElseThrow(() -> new UsageError("no server runs in " + data, "start it, and run setup again")));
+            Map<String, String> address = new HashMap<>(
+                    RunningServer.address(data)
+                            .orElseThrow(
+                                    () -> new UsageError(
+                                            "no server runs in " + data,
+                                            "start it, and run setup again. If a major upgrade has replaced it, start the new server and add --new-system")));
             address.put("dbname", "postgres");
             return new LocalServer(data, connection == null ? ConnectionSettings.text(address) : connection);
         } catch (IOException e) {
             throw new UsageError(
                     "cannot look at the server's data directory: " + SystemWords.of(e), asPostgres("postgres"), e);
+        }
+    }
+
+    /** Returns the data directory of the only running server that a configuration does not have. Blocks. */
+    public static Path notIn(Configuration configuration) {
+        try {
+            SortedSet<Path> running = new TreeSet<>(ServerSigns.dataDirectories());
+            if (running.removeIf(data -> clusterOf(data, configuration).isPresent()) && running.isEmpty()) {
+                throw new UsageError(
+                        "every running server is in the configuration already",
+                        "start the new server, or correct --cluster: there is "
+                                + String.join(", ", configuration.clusters().keySet()));
+            }
+            return only(running);
+        } catch (IOException e) {
+            throw new UsageError("cannot look for servers: " + SystemWords.of(e), "name one with --data-directory", e);
+        }
+    }
+
+    /** Returns the name of the cluster that has this data directory. Blocks. */
+    public static Optional<String> clusterOf(Path data, Configuration configuration) {
+        return configuration.clusters().values().stream()
+                .filter(cluster -> cluster.dataDirectory() != null && ServerSigns.isSame(data, cluster.dataDirectory()))
+                .map(ClusterSettings::name)
+                .findFirst();
+    }
+
+    /** Whether a server runs in a directory, which need not exist. Blocks. */
+    public static boolean runsIn(Path data) {
+        try {
+            return Files.exists(data) && RunningServer.on(data).isPresent();
+        } catch (IOException e) {
+            throw new UsageError("cannot look at " + data + ": " + SystemWords.of(e), asPostgres("postgres"), e);
         }
     }
 

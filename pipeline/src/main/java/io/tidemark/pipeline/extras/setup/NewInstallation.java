@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,20 +68,8 @@ public final class NewInstallation {
             Map<String, String> environment) {
         this.file = file;
         this.cluster = cluster;
-        if (!Names.isName(cluster)) {
-            throw new UsageError(
-                    "--cluster is not the name of a cluster",
-                    "use lower-case letters, digits and hyphens, and begin with a letter");
-        }
         given.forEach(this::setGiven);
-        String own = "cluster." + cluster + ".";
-        set(own + "data-directory", server.dataDirectory().toString());
-        set(own + "connection", server.connection());
-        set(own + "time-zone", ZoneId.systemDefault().getId());
-        set(own + "backup.schedule", SCHEDULE);
-        if (!draft.hasGroup(own + "retention")) {
-            set(own + "retention.window", WINDOW);
-        }
+        proposed(cluster, server, given).forEach(this::set);
         repository.settings().forEach((name, value) -> set("repository." + repository.name() + "." + name, value));
         if (repository.name().equals("s3")) {
             takeCredentials(environment);
@@ -90,6 +79,25 @@ public final class NewInstallation {
         set("keys.provider.box.file", repositoryKey().toString());
         set("keys.recipients.0.provider", "box");
         set("keys.recipients.1.recovery", publicRecoveryKey().toString());
+    }
+
+    /** Returns the settings that a new cluster gets, unless {@code --set} has given others. */
+    static Map<String, String> proposed(String cluster, LocalServer server, List<String> given) {
+        if (!Names.isName(cluster)) {
+            throw new UsageError(
+                    "--cluster is not the name of a cluster",
+                    "use lower-case letters, digits and hyphens, and begin with a letter");
+        }
+        String own = "cluster." + cluster + ".";
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put(own + "data-directory", server.dataDirectory().toString());
+        settings.put(own + "connection", server.connection());
+        settings.put(own + "time-zone", ZoneId.systemDefault().getId());
+        settings.put(own + "backup.schedule", SCHEDULE);
+        if (given.stream().noneMatch(assignment -> assignment.startsWith(own + "retention."))) {
+            settings.put(own + "retention.window", WINDOW);
+        }
+        return settings;
     }
 
     private void setGiven(String assignment) {

@@ -84,7 +84,7 @@ public record ServerPrograms(
     }
 
     /** {@code postmaster.opts} begins with the path of the program. Source: PostgreSQL 17, {@code CreateOptsFile}. */
-    private Optional<Path> ofOrigin() {
+    public Optional<Path> ofOrigin() {
         if (origin == null) {
             return Optional.empty();
         }

@@ -1,0 +1,111 @@
+package io.tidemark.pipeline.extras.setup;
+
+import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.reading.ConfigurationEdit;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.stage.SmallFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What {@code setup} changes in a configuration that exists: it adds a cluster, or gives one another server. The methods block. */
+public final class ChangedConfiguration {
+    private final EffectiveConfiguration before;
+    private final String own;
+    private final Map<String, String> changes = new LinkedHashMap<>();
+
+    /** @param given values of {@code --set}. Those of other clusters, and those that all share, may only repeat the file */
+    public ChangedConfiguration(EffectiveConfiguration before, String cluster, List<String> given) {
+        this.before = before;
+        this.own = "cluster." + cluster + ".";
+        for (String assignment : given) {
+            String[] parts = assignment.split("=", 2);
+            if (parts.length == 2 && parts[0].startsWith(own)) {
+                changes.put(parts[0], parts[1]);
+            } else if (parts.length < 2 || !has(parts[0], parts[1])) {
+                throw new UsageError(
+                        "setup changes only the settings of cluster " + cluster + ", and not " + parts[0],
+                        "change that one in " + before.file().name());
+            }
+        }
+    }
+
+    /** Adds a cluster. If there was only one, that becomes the default, so that its commands go on working without --cluster. */
+    public static ChangedConfiguration adding(
+            EffectiveConfiguration before, String cluster, LocalServer server, List<String> given) {
+        ChangedConfiguration changed = new ChangedConfiguration(before, cluster, given);
+        NewInstallation.proposed(cluster, server, given).forEach(changed.changes::putIfAbsent);
+        if (before.configuration().clusters().size() == 1) {
+            changed.changes.put(
+                    Settings.DEFAULT_CLUSTER.key(),
+                    before.configuration().clusters().firstKey());
+        }
+        return changed;
+    }
+
+    private boolean has(String key, String value) {
+        return before.lines().stream()
+                .anyMatch(line -> line.key().equals(key) && line.value().equals(value));
+    }
+
+    /** Changes a setting of the cluster, unless {@code --set} has given it. */
+    public void set(String name, String value) {
+        if (!has(own + name, value)) {
+            changes.putIfAbsent(own + name, value);
+        }
+    }
+
+    public Map<String, String> changes() {
+        return Collections.unmodifiableMap(changes);
+    }
+
+    public EffectiveConfiguration.Text text() {
+        return ConfigurationEdit.with(before.file(), changes);
+    }
+
+    /** Fails if there are changes, and this user cannot replace the file. */
+    public void requireWritable() {
+        Path file = file();
+        if (!changes.isEmpty() && !(Files.isWritable(file) && Files.isWritable(file.resolveSibling(".")))) {
+            throw new UsageError(
+                    "user " + System.getProperty("user.name") + " may not replace " + file,
+                    "set these there yourself, and run the command again: " + changes);
+        }
+    }
+
+    /** Replaces the file in one step, because archive commands read it at any time. */
+    public void write() {
+        if (changes.isEmpty()) {
+            return;
+        }
+        Path file = file();
+        if (!ConfigurationReader.readFile(file.toString(), Map.of(), file)
+                .content()
+                .equals(before.file().content())) {
+            throw new RefusedForSafety(file + " was changed while setup ran", "run the command again");
+        }
+        try {
+            SmallFile.replace(file, text().content().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new StoreFailed("cannot write " + file + ": " + SystemWords.of(e), e);
+        }
+    }
+
+    private Path file() {
+        try {
+            return Path.of(before.file().name()).toRealPath();
+        } catch (IOException e) {
+            throw new StoreFailed("cannot find " + before.file().name() + ": " + SystemWords.of(e), e);
+        }
+    }
+}
