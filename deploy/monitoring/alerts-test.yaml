@@ -233,14 +233,27 @@ tests:
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }
 
+  - name: TidemarkProductionUncertain
+    interval: 1m
+    input_series:
+      - series: 'tidemark_production_uncertain{instance="fires",cluster="c",repository="r"}'
+        values: 1x20
+      - series: 'tidemark_production_uncertain{instance="quiet",cluster="c",repository="r"}'
+        values: 0x20
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkProductionUncertain",alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
   - name: TidemarkRecoverableOld
     interval: 1m
     input_series:
-      - series: 'tidemark_recoverable_until_timestamp_seconds{instance="fires",cluster="c",repository="r"}'
+      - series: 'tidemark_wal_complete_until_timestamp_seconds{instance="fires",cluster="c",repository="r"}'
         values: 0x90
-      - series: 'tidemark_recoverable_until_timestamp_seconds{instance="quiet",cluster="c",repository="r"}'
+      - series: 'tidemark_wal_complete_until_timestamp_seconds{instance="quiet",cluster="c",repository="r"}'
         values: 0+60x90
-      - series: 'tidemark_recoverable_until_timestamp_seconds{instance="quiet-idle",cluster="c",repository="r"}'
+      - series: 'tidemark_wal_complete_until_timestamp_seconds{instance="quiet-idle",cluster="c",repository="r"}'
         values: 0x90
       - series: 'tidemark_wal_written_bytes_total{instance="fires",cluster="c"}'
         values: 0+16777216x90

@@ -226,9 +226,21 @@ groups:
           action: >-
             Run `tidemark backup` now. `tidemark verify` says what is lost, and `tidemark verify --repair` takes the objects from another repository.
 
+      - alert: TidemarkProductionUncertain
+        expr: tidemark_production_uncertain == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.repository }} does not show which server of {{ $labels.cluster }} is production"
+          description: >-
+            Two systems or two timelines were in use side by side, as after an upgrade that was rolled back. A restore would ask which one is meant.
+          action: >-
+            Run `tidemark check`. It names both, and the command that decides.
+
       - alert: TidemarkRecoverableOld
         expr: >-
-          time() - tidemark_recoverable_until_timestamp_seconds > 3600
+          time() - tidemark_wal_complete_until_timestamp_seconds > 3600
           and on(cluster, instance) increase(tidemark_wal_written_bytes_total[1h]) > 0
         for: 10m
         labels:

@@ -103,6 +103,9 @@ final class ArchitectureTest {
                 forbid(name, "", "only Main and Wiring know everything");
             }
         }
+        for (String reader : new String[] {"check", "inspect", "maintenance"}) {
+            forbid(reader, "restore", "catalog.recovery says what can be restored");
+        }
         for (String verb : VERBS) {
             for (String other : VERBS) {
                 if (!verb.equals(other)) {

@@ -34,7 +34,7 @@ final class NameParser {
 
     private static Optional<CatalogName> candidate(String name) {
         Matcher again = AGAIN.matcher(name);
-        if (again.matches()) {
+        if (name.contains(".again.") && again.matches()) {
             return candidate(again.group(1)).map(original -> new CatalogName.Again(original, again.group(2)));
         }
         if (name.equals(ObjectNames.MARKER.value())) {

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.SealStage;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
@@ -270,5 +271,13 @@ public final class SealedObjects {
         boolean isNews = Unreadable.isDamaged(why)
                 || why instanceof ObjectMissing && ObjectNames.parse(name).orElse(null) instanceof CatalogName.Pack;
         return (isNews ? met(name) : Mono.<Void>empty()).then(Mono.error(why));
+    }
+
+    /** Deletes an object of the index that a newer one has replaced. It does no harm if the store refuses that. */
+    public Mono<Void> forget(ObjectName index) {
+        if (!(ObjectNames.parse(index).orElse(null) instanceof CatalogName.Index)) {
+            throw new IllegalArgumentException(index + " is not part of the index");
+        }
+        return store.delete(index).onErrorComplete(AccessRefused.class);
     }
 }

@@ -43,7 +43,7 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class SealedReading {
     /** One read of this range at the end of an object finds the footer, and almost always all facts. */
-    private static final int TAIL_BYTES = SealGeometry.PLAINTEXT;
+    private static final int TAIL_BYTES = 8192;
 
     private final ObjectStore store;
     private final String cluster;
@@ -226,7 +226,9 @@ public final class SealedReading {
                     name + " is corrupt: no encrypted object can have " + sealedLength + " bytes", null));
         }
         long content = SealGeometry.plainLength(sealedLength);
-        int tail = (int) Math.min(content, TAIL_BYTES);
+        // Whole encrypted segments are fetched in any case.
+        int tail = (int) (content
+                - SealGeometry.plainOffsetOfSegment(SealGeometry.segmentOf(Math.max(0, content - TAIL_BYTES))));
         int footerAt = tail - FactsFrame.FOOTER_BYTES;
         if (footerAt < 0) {
             return Mono.error(new IntegrityFailed(name + " is too short for its metadata and footer"));

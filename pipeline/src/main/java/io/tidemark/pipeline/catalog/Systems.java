@@ -1,9 +1,8 @@
 package io.tidemark.pipeline.catalog;
 
-import static io.tidemark.sinks.InTurn.inTurn;
-
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoredObject;
@@ -12,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -26,19 +27,24 @@ import reactor.core.scheduler.Scheduler;
  * they admit it too.
  */
 public final class Systems {
-    private static final String ADMITTED = "system/";
+    public static final String ADMISSIONS = "index/system/";
+
+    private static final int MOST_ADMISSIONS = 4;
 
     private Systems() {}
 
     /**
-     * Returns the systems that have objects, ascending by their digits. It asks for the first object of some hundred prefixes
-     * at most, however many objects there are. Fails with the store's errors.
+     * Returns the systems that have objects, ascending by their digits. Each costs one request,
+     * however many objects there are. Fails with the store's errors.
      */
     public static Flux<SystemIdentifier> of(ObjectStore store) {
-        return first(store, "")
-                .flatMapMany(name -> system(name)
-                        .map(found -> Flux.concat(Mono.just(found), beyond(store, found.toString(), 0)))
-                        .orElseGet(Flux::empty));
+        // '0' sorts directly after the '/' that ends a system's digits.
+        return firstAfter(store, "").expand(found -> firstAfter(store, found + "0"));
+    }
+
+    /** Digits sort before the names of all objects that belong to no system. */
+    private static Mono<SystemIdentifier> firstAfter(ObjectStore store, String name) {
+        return store.list("", name).next().flatMap(object -> Mono.justOrEmpty(system(object.name())));
     }
 
     /**
@@ -67,7 +73,7 @@ public final class Systems {
     }
 
     /**
-     * Admits the system. Completes when the admission is durable.
+     * Admits the system, or confirms it once more. Completes when the admission is durable.
      *
      * @param tool the name of this program, for the object's facts
      */
@@ -76,12 +82,31 @@ public final class Systems {
         byte[] text = (system + "\n").getBytes(StandardCharsets.UTF_8);
         SealedBody body = SealedBody.ofBytes(
                 ByteBuffer.wrap(text), digest -> Facts.of("index", digest, now, tool), new Compress(1, cpu));
-        return repository.objects().put(admission(system), body).then();
+        ObjectName again = ObjectName.of(admission(system).value() + "." + now.toEpochMilli());
+        return repository
+                .store()
+                .stat(admission(system))
+                .map(taken -> again)
+                .defaultIfEmpty(admission(system))
+                .flatMap(name -> repository.objects().put(name, body))
+                .then();
+    }
+
+    /** Lists the newest objects that admit each system. Their times show when a person last called it production. */
+    public static Mono<Map<SystemIdentifier, List<ObjectName>>> admissions(SealedObjects objects) {
+        return objects.names(ADMISSIONS).onErrorComplete(AccessRefused.class).collect(TreeMap::new, (all, name) -> {
+            String digits = name.value().substring(ADMISSIONS.length()).replaceFirst("\\.[0-9]+$", "");
+            if (SystemIdentifier.isDecimal(digits)) {
+                List<ObjectName> names = all.computeIfAbsent(SystemIdentifier.parse(digits), any -> new ArrayList<>());
+                names.add(name);
+                names.subList(0, Math.max(0, names.size() - MOST_ADMISSIONS)).clear();
+            }
+        });
     }
 
     /** Returns the name of the object that admits a system. */
     public static ObjectName admission(SystemIdentifier system) {
-        return ObjectNames.index(ADMITTED + system);
+        return ObjectName.of(ADMISSIONS + system);
     }
 
     private static IntegrityFailed refused(ObjectStore store, SystemIdentifier ours, SystemIdentifier other) {
@@ -90,24 +115,6 @@ public final class Systems {
                         + ", the system identifier of this data directory",
                 "two clusters must not share one root; after a major upgrade (pg_upgrade), or after initdb on purpose, "
                         + "run `tidemark init --new-system`");
-    }
-
-    /** Finds the systems whose digits agree with {@code found} up to {@code from} and are higher after that. */
-    private static Flux<SystemIdentifier> beyond(ObjectStore store, String found, int from) {
-        List<String> prefixes = new ArrayList<>();
-        // Ask for the longest prefixes first, because they lead to the lowest identifiers.
-        for (int position = found.length(); position >= from; position--) {
-            char least = position == found.length() ? '0' : (char) (found.charAt(position) + 1);
-            for (char digit = least; digit <= '9'; digit++) {
-                prefixes.add(found.substring(0, position) + digit);
-            }
-        }
-        return Flux.fromIterable(prefixes)
-                .transform(inTurn(prefix -> first(store, prefix)
-                        .flatMapMany(name -> system(name)
-                                .map(next ->
-                                        Flux.concat(Mono.just(next), beyond(store, next.toString(), prefix.length())))
-                                .orElseGet(Flux::empty))));
     }
 
     private static Mono<ObjectName> first(ObjectStore store, String prefix) {

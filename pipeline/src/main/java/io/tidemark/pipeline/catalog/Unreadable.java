@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.catalog;
 
+import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.StoreException;
 
 /** Recognises errors that concern one object and not the store, so that other objects can still be read. */
 public final class Unreadable {
@@ -28,5 +31,12 @@ public final class Unreadable {
     /** Whether WAL cannot be read because of its object, or because pg_tde's key for it is not available. */
     public static boolean isDamagedOrWithoutKey(Throwable error) {
         return isDamagedOrMissing(error) || error instanceof KeysFailed;
+    }
+
+    /** Whether the repository is the reason for an error that came while reading. A bug in Tidemark is not. */
+    public static boolean isFromRepository(Throwable error) {
+        return error instanceof StoreException
+                || error instanceof TidemarkException
+                || error instanceof CryptoException;
     }
 }

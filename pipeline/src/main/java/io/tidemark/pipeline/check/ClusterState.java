@@ -1,13 +1,14 @@
 package io.tidemark.pipeline.check;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.server.ServerAccess;
 import io.tidemark.pipeline.config.ClusterSettings;
-import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.io.IOException;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -36,16 +37,14 @@ public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<Se
                 .onErrorComplete(IOException.class);
     }
 
-    /** Returns the system identifier; empty if it is not known. */
-    public Mono<SystemIdentifier> system() {
-        Mono<Long> onDisk = Mono.justOrEmpty(cluster.dataDirectory())
-                .flatMap(directory -> Mono.fromCallable(
-                                () -> ClusterIdentity.read(directory).systemIdentifier())
-                        .subscribeOn(files));
+    /** Returns the system of the server, or else that of the data directory; empty if neither is known. */
+    public Mono<LocalSystem> local() {
         return server.onErrorComplete()
-                .mapNotNull(ServerState::systemIdentifier)
-                .switchIfEmpty(onDisk)
-                .map(SystemIdentifier::new)
-                .onErrorComplete();
+                .mapNotNull(state -> state.systemIdentifier() == null
+                        ? null
+                        : LocalSystem.running(new SystemIdentifier(state.systemIdentifier()), state.majorVersion()))
+                .switchIfEmpty(Mono.fromCallable(() -> Optional.ofNullable(LocalSystem.in(cluster.dataDirectory())))
+                        .flatMap(Mono::justOrEmpty)
+                        .subscribeOn(files));
     }
 }

@@ -25,6 +25,10 @@ public final class UsageError extends TidemarkException {
         super(message, details, null, null);
     }
 
+    public UsageError(String message, List<String> details, String hint) {
+        super(message, details, hint, null);
+    }
+
     @Override
     public FailureKind kind() {
         return FailureKind.USAGE;

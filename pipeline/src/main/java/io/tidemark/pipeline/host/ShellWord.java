@@ -9,4 +9,9 @@ public final class ShellWord {
         String text = word.toString();
         return text.matches("[A-Za-z0-9_./:=,@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
+
+    /** Does the same for {@code archive_command} and {@code restore_command}, in which each {@code %} must be doubled. */
+    public static String inServerCommand(String word) {
+        return of(word).replace("%", "%%");
+    }
 }

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.TimelineStart;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.restore.history.ParallelTimelines;
-import io.tidemark.pipeline.restore.history.TimelineStart;
 import io.tidemark.pipeline.restore.plan.Draft;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +59,8 @@ final class DraftComparison {
                             .contains(timeline)) {
                 continue;
             }
-            Instant begun = new TimelineStart(best.source(), best.system().system(), best.segmentSize())
+            Instant begun = new TimelineStart(
+                            best.source().objects(), best.system().system(), best.segmentSize())
                     .atTheLatest(newer)
                     .orElse(null);
             if (begun != null && last.isAfter(begun)) {

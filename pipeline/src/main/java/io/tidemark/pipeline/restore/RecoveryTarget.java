@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.server.ServerSetting;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -5,6 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.CryptoException;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
@@ -342,7 +343,7 @@ final class Restoration {
     }
 
     private Flux<ManifestLine> manifest() {
-        return plan.draft().manifest().onErrorMap(SourceLost::isWhy, SourceLost::new);
+        return plan.draft().manifest().onErrorMap(Unreadable::isFromRepository, SourceLost::new);
     }
 
     private Mono<Places.Spot> restoreFile(StoredFile file) {

@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.restore;
 
 import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
@@ -14,7 +15,6 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RangeReading;
@@ -24,9 +24,9 @@ import io.tidemark.pipeline.restore.plan.OtherBackup;
 import io.tidemark.pipeline.restore.plan.PlanCompletion;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.plan.RestorePlanner;
+import io.tidemark.pipeline.restore.plan.SystemChoice;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.sinks.StoreException;
 import java.time.Clock;
 import java.time.ZoneId;
@@ -48,6 +48,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>A restore is planned in these steps:
  * <ol>
+ * <li>{@link SystemChoice} chooses the system, if the cluster has had several.
  * <li>{@link RestorePlanner} makes a draft for each repository: which backup to begin with, along which timelines recovery
  * goes, and how far the archived WAL reaches.
  * <li>The draft that reaches furthest is chosen. A repository that does not know the newest timeline comes last.
@@ -129,12 +130,17 @@ public final class Restore implements AutoCloseable {
      * @return the plan. If no repository can meet the request, it fails with the error of the first one; after damage the hint
      *     names another backup that can be restored
      */
-    public RestorePlan plan(RestoreRequest request, List<Offer> offers) {
+    public RestorePlan plan(RestoreRequest request, List<Offer> offers, SystemChoice systems) {
         try {
-            return plan(request, offers, null);
+            return plan(request, offers, systems, null);
         } catch (TidemarkException failure) {
-            throw withOtherBackup(failure, request, offers);
+            throw withOtherBackup(failure, systems.pinned(request), offers);
         }
+    }
+
+    /** Does the same on a host without the cluster's data directory. */
+    public RestorePlan plan(RestoreRequest request, List<Offer> offers) {
+        return plan(request, offers, new SystemChoice());
     }
 
     /** Returns the same failure. After damage, its hint names another backup if one can be restored instead. */
@@ -142,8 +148,8 @@ public final class Restore implements AutoCloseable {
         if (failure.kind() != FailureKind.INTEGRITY) {
             return failure;
         }
-        OtherBackup search =
-                new OtherBackup(request, restoreCommand.configuration().get(), other -> plan(other, offers, null));
+        OtherBackup search = new OtherBackup(
+                request, restoreCommand.configuration().get(), other -> plan(other, offers, new SystemChoice(), null));
         Set<BackupLabel> labels = new HashSet<>();
         for (Offer offer : offers) {
             try {
@@ -159,7 +165,8 @@ public final class Restore implements AutoCloseable {
     }
 
     /** @param before the marker that this restore has written with the plan of a repository that failed; null if nothing is written yet */
-    private RestorePlan plan(RestoreRequest request, List<Offer> offers, @Nullable RestoreMarker before) {
+    private RestorePlan plan(
+            RestoreRequest request, List<Offer> offers, SystemChoice systems, @Nullable RestoreMarker before) {
         if (request.target() instanceof RecoveryTarget.Time target
                 && target.time().isAfter(clock.instant())) {
             throw new RefusedForSafety(
@@ -169,9 +176,16 @@ public final class Restore implements AutoCloseable {
         }
         List<RuntimeException> failures = new ArrayList<>();
         try {
-            List<Draft> drafts = drafts(request, offers, failures);
+            List<SystemChoice.Listed> listed = new ArrayList<>();
+            for (Offer offer : offers) {
+                attempt(() -> SystemChoice.Listed.of(await(offer.opening()).decryptingWith(keys.origins())), failures)
+                        .ifPresent(listed::add);
+            }
+            List<Draft> drafts =
+                    systems.drafts(request, listed, (ofSystem, why) -> drafts(ofSystem, offers, listed, why), failures);
             int withoutDraft = failures.size();
-            PlanCompletion completion = new PlanCompletion(request, restoreCommand, before, keys, clock, cpu);
+            PlanCompletion completion =
+                    new PlanCompletion(systems.pinned(request), restoreCommand, before, keys, clock, cpu);
             for (Draft draft : drafts) {
                 Optional<RestorePlan> plan = attempt(() -> completion.complete(draft, drafts, failures), failures);
                 if (plan.isPresent()) {
@@ -197,24 +211,27 @@ public final class Restore implements AutoCloseable {
      *
      * @param failures gets why the other repositories have none
      */
-    private List<Draft> drafts(RestoreRequest request, List<Offer> offers, List<RuntimeException> failures) {
-        List<Mono<RestoreSource>> sources = offers.stream()
-                .map(offer -> offer.opening()
-                        .map(source -> source.decryptingWith(keys.origins()))
-                        .cache())
-                .toList();
+    private List<Draft> drafts(
+            RestoreRequest request,
+            List<Offer> offers,
+            List<SystemChoice.Listed> listed,
+            List<RuntimeException> failures) {
         List<Draft> drafts = new ArrayList<>();
-        for (Mono<RestoreSource> source : sources) {
+        List<String> order = offers.stream().map(Offer::repository).toList();
+        for (SystemChoice.Listed one : listed) {
+            // The failures stay in the order of the repositories, because the first one is reported.
+            int place = Math.max(
+                    0, Math.min(failures.size(), order.indexOf(one.source().name()) - drafts.size()));
             attempt(
                             () -> new RestorePlanner(
-                                            await(source),
+                                            one.source(),
                                             request,
                                             keys.origins(),
                                             oldKeys,
-                                            system -> marks(sources, system),
+                                            system -> marks(listed, system),
                                             files)
-                                    .draft(),
-                            failures)
+                                    .draft(one.systems()),
+                            failures.subList(0, place))
                     .ifPresent(drafts::add);
         }
         DraftComparison.sortBestFirst(drafts);
@@ -247,15 +264,12 @@ public final class Restore implements AutoCloseable {
     }
 
     /** Joins what all repositories say about abandoned timelines, because one of them may have been away at that time. */
-    private static TimelineMarks marks(List<Mono<RestoreSource>> sources, SystemIdentifier system) {
-        TimelineMarks all = TimelineMarks.NONE;
-        for (Mono<RestoreSource> opening : sources) {
-            all = awaitOptional(opening.flatMap(source -> TimelineMarks.of(source.objects(), system))
-                            .onErrorComplete(Restore::mayOtherDoBetter))
-                    .map(all::and)
-                    .orElse(all);
-        }
-        return all;
+    private static TimelineMarks marks(List<SystemChoice.Listed> listed, SystemIdentifier system) {
+        return listed.stream()
+                .flatMap(one -> one.systems().stream())
+                .filter(one -> one.system().equals(system))
+                .map(Restorable::marks)
+                .reduce(TimelineMarks.NONE, TimelineMarks::and);
     }
 
     /** Whether another repository may do better. It cannot after a bug, or after a mistake in the request. */
@@ -336,7 +350,11 @@ public final class Restore implements AutoCloseable {
                 .with("repository", lost.source().name())
                 .with("why", String.valueOf(why.getMessage())));
         try {
-            RestorePlan next = plan(lost.request(), others, before.marker());
+            RestorePlan next = plan(
+                    lost.request().withSystem(lost.draft().system().system()),
+                    others,
+                    new SystemChoice(),
+                    before.marker());
             DraftComparison.requireAsFar(lost.request(), next.draft(), lost.draft(), why);
             return Optional.of(next);
         } catch (StoreException | TidemarkException | CryptoException failure) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
@@ -50,8 +51,9 @@ final class DeadPacksTest {
                 // The bench's clock stands still, so the position in the WAL has to say which backup is the newest.
                 bench.cluster.control(1, Lsn.parse("0/1000028").plus(8L * day), 0, 0);
                 BackupLabel now = bench.run().header().label();
-                LiveBytes.Total shown = LiveBytes.of(shelf.objects(), Shelf.SYSTEM, List.of(before, now))
-                        .block()
+                LiveBytes.Total shown = new Inventory(shelf.objects(), Shelf.SYSTEM)
+                        .headsWithPacks()
+                        .liveBytes(shelf.objects(), List.of(before, now))
                         .total();
                 worst = Math.max(worst, 1 + (double) shown.deadBytes() / shown.liveBytes());
                 if (day % 30 == 0) {

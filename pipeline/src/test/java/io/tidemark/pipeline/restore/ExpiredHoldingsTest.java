@@ -9,9 +9,10 @@ import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.RemovalDecision;
 import io.tidemark.pipeline.catalog.expiry.RemovalDecision.Verdict;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.restore.history.SpanSearch;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.sinks.ObjectName;
@@ -42,12 +43,16 @@ final class ExpiredHoldingsTest {
     void expiredBackup_isLeftOut_untilItsExpiryIsUndone() {
         repository.wal(1, 3, 7);
         mark(1);
-        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+        assertThat(new RecoveryReader(new Inventory(repository.source().objects(), Backups.SYSTEM))
+                        .window()
+                        .lastBackup())
                 .isEqualTo(FIRST);
         assertThat(lines(plan(request()))).contains("backup " + NEW + " has expired", "expire --undo");
 
         decide(1, Verdict.UNDO);
-        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+        assertThat(new RecoveryReader(new Inventory(repository.source().objects(), Backups.SYSTEM))
+                        .window()
+                        .lastBackup())
                 .isEqualTo(SECOND);
         assertThat(lines(plan(request()))).doesNotContain("has expired");
     }
@@ -66,7 +71,9 @@ final class ExpiredHoldingsTest {
         mark(1);
         decide(1, Verdict.REMOVE);
 
-        assertThat(SpanSearch.spanOf(repository.source(), null).orElseThrow().lastBackup())
+        assertThat(new RecoveryReader(new Inventory(repository.source().objects(), Backups.SYSTEM))
+                        .window()
+                        .lastBackup())
                 .isEqualTo(FIRST);
         assertThatThrownBy(() -> plan(of(NEW))).hasMessageContaining("has no backup " + NEW);
     }

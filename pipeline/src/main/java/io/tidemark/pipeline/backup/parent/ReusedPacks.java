@@ -133,7 +133,7 @@ public final class ReusedPacks {
     }
 
     private List<Pack> mostlyDead(SealedObjects repository, BackupLabel parent) {
-        return awaitOptional(LiveBytes.of(repository, system, List.of(parent)).onErrorComplete(PackIndexes::isExpected))
+        return awaitOptional(LiveBytes.of(repository, system, parent).onErrorComplete(PackIndexes::isExpected))
                 .map(live -> earlier.packs().stream().filter(live::isMostlyDead).toList())
                 .orElse(List.of());
     }

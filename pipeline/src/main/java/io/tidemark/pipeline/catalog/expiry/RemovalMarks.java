@@ -80,7 +80,13 @@ public final class RemovalMarks {
 
     /** Emits whether a backup has not been removed. One that is only marked still exists. */
     public Mono<Boolean> exists(BackupLabel label) {
-        return of(label).map(removal -> removal.phase() != Phase.REMOVED);
+        Integer round = rounds.get(label);
+        return round == null || !decisions.contains(new CatalogName.TombstoneDecision(system, label, round))
+                ? Mono.just(true)
+                : SmallDocuments.read(
+                                objects, ObjectNames.tombstoneDecision(system, label, round), RemovalDecision::read)
+                        .map(decision -> decision.verdict() == RemovalDecision.Verdict.UNDO)
+                        .onErrorReturn(Unreadable::isAboutOneObject, true);
     }
 
     /** Whether a person wants the backup to be kept for ever. */

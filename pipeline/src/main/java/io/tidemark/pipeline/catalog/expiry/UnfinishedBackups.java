@@ -71,6 +71,12 @@ public final class UnfinishedBackups {
      *     that they cannot be completed any more.
      */
     public static UnfinishedBackups of(SealedObjects objects, SystemIdentifier system, Instant over) {
+        return of(objects, system, over, Set.of());
+    }
+
+    /** @param removed backups that the caller knows to be removed. Packs that newer backups share may be left of them for years */
+    public static UnfinishedBackups of(
+            SealedObjects objects, SystemIdentifier system, Instant over, Set<BackupLabel> removed) {
         RemovalMarks marks = RemovalMarks.of(objects, system);
         Set<BackupLabel> begun = new TreeSet<>();
         Set<BackupLabel> finished = new HashSet<>();
@@ -80,7 +86,7 @@ public final class UnfinishedBackups {
                 finished.add(manifest.label());
             } else if (name instanceof CatalogName.Intent intent) {
                 begun.add(intent.label());
-            } else if (name instanceof CatalogName.Pack pack) {
+            } else if (name instanceof CatalogName.Pack pack && !removed.contains(pack.label())) {
                 begun.add(pack.label());
             }
         }));

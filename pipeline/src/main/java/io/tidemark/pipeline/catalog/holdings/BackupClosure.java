@@ -4,13 +4,16 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -19,8 +22,11 @@ import io.tidemark.pipeline.catalog.pack.PackListing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
@@ -50,6 +56,47 @@ public final class BackupClosure {
         this.system = system;
         this.backup = backup;
         this.looked = looked;
+    }
+
+    /**
+     * Returns the complete backups that seem to lack something, by a few listings for all of them. {@link #missing} then asks the manifest
+     * itself.
+     */
+    public static List<Backup> suspects(Repository repository, Inventory system) {
+        BackupHeads heads = system.headsWithPacks();
+        List<Backup> complete = system.backups().stream()
+                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
+                .toList();
+        Set<ManifestLine.Pack> packs = new HashSet<>();
+        Map<ObjectName, ManifestLine> captures = new HashMap<>();
+        for (Backup backup : complete) {
+            packs.addAll(heads.packs(backup.label()));
+            heads.captures(backup.label())
+                    .forEach(line ->
+                            captures.put(ObjectNames.capture(system.system(), line.node(), line.capture()), line));
+        }
+        if (!captures.isEmpty()) {
+            awaitEach(repository.objects().names(system.system() + "/tde/"), captures::remove);
+        }
+        Set<ManifestLine> lacking = new HashSet<>(captures.values());
+        await(PackListing.lacking(repository.store()::list, system.system(), packs))
+                .forEach(fault -> lacking.add(fault.pack()));
+        return complete.stream()
+                .filter(backup -> !Collections.disjoint(lacking, heads.packs(backup.label()))
+                        || !Collections.disjoint(lacking, heads.captures(backup.label()))
+                        || !hasOwnWal(system, requireNonNull(backup.header())))
+                .toList();
+    }
+
+    private static boolean hasOwnWal(Inventory system, Header header) {
+        if (header.origin() == BackupOrigin.STOPPED || !header.redo().isBefore(header.archivedUntil())) {
+            return true;
+        }
+        WalSegmentSize size = header.cluster().segmentSize();
+        LogSpan own = new LogSpan(
+                WalSegmentName.of(header.timeline(), header.redo(), size),
+                WalSegmentName.of(header.timeline(), header.archivedUntil().plus(-1), size));
+        return system.normalSegments().count(own) == own.count(size);
     }
 
     /** Returns the packs that the manifest names, those of earlier backups included. */

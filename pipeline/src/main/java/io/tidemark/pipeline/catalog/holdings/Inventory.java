@@ -2,10 +2,6 @@ package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.sinks.InTurn.inTurn;
-import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -26,15 +22,18 @@ import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.IndexKeeper;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoredObject;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,11 +48,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.IntSupplier;
-import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * What a repository holds of one system: WAL in all its forms, timelines, backups, and the decisions about them.
@@ -63,47 +59,34 @@ import reactor.core.publisher.Mono;
  * may ask for those, even after the repository was closed. Otherwise an inventory is for one thread.
  *
  * <p>An object that cannot be read is part of the result, or the caller says what to do with it: a restore must refuse where a report only shows a
- * problem. Memory grows with backups, timelines and gaps, and not with segments or packs.
+ * problem. Memory grows with backups, timelines and gaps, and not with segments. Only {@link #headsWithPacks} keeps packs.
  */
 public final class Inventory {
     /** The largest number of timelines or backups, which limits the memory. No cluster has so many. */
     private static final int MOST_ENTRIES = 100_000;
 
-    private static final int HISTORIES_AT_ONCE = 4;
-
     private final SealedObjects objects;
     private final SystemIdentifier system;
     private final String where;
-    private final Part<Optional<WalSegmentSize>> size = new Part<>(this::readSegmentSize);
-    private final Part<StoredWal> wal = new Part<>(this::listWal);
-    private final Part<ExpiredWal> expiredWal = new Part<>(this::readExpiredWal);
-    private final Part<TimelineMarks> marks = new Part<>(this::readMarks);
-    private final Part<List<Timeline>> timelines = new Part<>(this::countTimelines);
-    private final Part<StoredBackups> labels = new Part<>(this::listBackups);
-    private final Part<SortedMap<BackupLabel, Removal>> manifests =
-            new Part<>(() -> labels.get().readRemovals());
-    private final Part<List<Backup>> backups = new Part<>(() -> labels.get().readBackups());
-    private final Part<StoredRivals> rivals = new Part<>(this::listRivals);
-    private final Part<List<RivalWal>> rivalWal = new Part<>(this::readRivalWal);
+    private final ReadOnce<Optional<WalSegmentSize>> size = new ReadOnce<>(this::readSegmentSize);
+    private final ReadOnce<StoredWal> wal = new ReadOnce<>(this::listWal);
+    private final ReadOnce<ExpiredWal> expiredWal = new ReadOnce<>(this::readExpiredWal);
+    private final ReadOnce<TimelineMarks> marks = new ReadOnce<>(this::readMarks);
+    private final ReadOnce<List<Timeline>> timelines = new ReadOnce<>(this::countTimelines);
+    private final ReadOnce<StoredBackups> labels = new ReadOnce<>(this::listBackups);
+    private final ReadOnce<RemovalMarks> removals = new ReadOnce<>(() -> RemovalMarks.of(objects(), system()));
+    private final ReadOnce<SortedMap<BackupLabel, Removal>> manifests =
+            new ReadOnce<>(() -> labels.get().readRemovals(removals.get()));
+    private final ReadOnce<BackupHeads> packs =
+            new ReadOnce<>(() -> labels.get().readHeads(objects(), BackupHeads.Depth.PACKS));
+    private final ReadOnce<BackupHeads> heads = new ReadOnce<>(
+            () -> packs.value != null ? packs.value : labels.get().readHeads(objects(), BackupHeads.Depth.HEADERS));
+    private final ReadOnce<List<Backup>> backups =
+            new ReadOnce<>(() -> labels.get().readBackups(removals.get(), heads()));
+    private final ReadOnce<StoredRivals> rivals = new ReadOnce<>(this::listRivals);
+    private final ReadOnce<List<RivalWal>> rivalWal = new ReadOnce<>(this::readRivalWal);
 
-    private final Part<KnownDamage> damage = new Part<>(this::readDamage);
-
-    /** A value that is read once. */
-    private static final class Part<T> {
-        private final Supplier<T> reading;
-        private @Nullable T value;
-
-        Part(Supplier<T> reading) {
-            this.reading = reading;
-        }
-
-        T get() {
-            if (value == null) {
-                value = reading.get();
-            }
-            return value;
-        }
-    }
+    private final ReadOnce<KnownDamage> damage = new ReadOnce<>(this::readDamage);
 
     public Inventory(SealedObjects objects, SystemIdentifier system) {
         this(objects, system, "system " + system);
@@ -132,7 +115,7 @@ public final class Inventory {
         awaitDone(listing.doOnNext(object -> ObjectNames.parse(object.name())
                 .ifPresent(name -> Systems.system(object.name())
                         .ifPresent(system -> systems.computeIfAbsent(system, any -> empty(objects, system))
-                                .add(name, object.sizeBytes(), others)))));
+                                .add(name, object, others)))));
         for (Inventory inventory : systems.values()) {
             inventory.wal.get().countStreamed(new StreamedSegments(objects, inventory.system), inventory::segmentSize);
             inventory.expiredWal();
@@ -143,18 +126,24 @@ public final class Inventory {
         return List.copyOf(systems.values());
     }
 
+    /** Does the same for a caller that needs no other names. */
+    public static List<Inventory> all(Repository repository) {
+        return ofListing(repository.store().list(""), repository.objects(), (system, name) -> {});
+    }
+
     private static Inventory empty(SealedObjects objects, SystemIdentifier system) {
         Inventory inventory = new Inventory(objects, system);
         inventory.wal.value = new StoredWal();
-        inventory.labels.value = new StoredBackups(objects, system);
+        inventory.labels.value = new StoredBackups(system);
         inventory.marks.value = TimelineMarks.NONE;
         inventory.damage.value = KnownDamage.NONE;
         return inventory;
     }
 
-    private void add(CatalogName name, long sizeBytes, BiConsumer<SystemIdentifier, CatalogName> others) {
-        wal.get().add(name, sizeBytes);
-        labels.get().add(name, sizeBytes);
+    private void add(CatalogName name, StoredObject object, BiConsumer<SystemIdentifier, CatalogName> others) {
+        wal.get().add(name, object.sizeBytes());
+        labels.get().add(name, object);
+        requireFew(Math.max(wal.get().timelineCount(), labels.get().count()));
         if (name instanceof TimelineMark) {
             // Only a system that has marks is asked for them.
             marks.value = null;
@@ -167,6 +156,34 @@ public final class Inventory {
         }
     }
 
+    /** Returns an inventory that knows what this one has read, and reads the rest from a repository that was opened again. */
+    public Inventory through(SealedObjects other) {
+        Inventory same = new Inventory(other, system, where);
+        same.size.value = size.value;
+        same.wal.value = wal.value;
+        same.expiredWal.value = expiredWal.value;
+        same.marks.value = marks.value;
+        same.labels.value = labels.value;
+        same.manifests.value = manifests.value;
+        same.packs.value = packs.value;
+        same.heads.value = heads.value;
+        same.backups.value = backups.value;
+        same.damage.value = damage.value;
+        return same;
+    }
+
+    /** Does the same, with the segments of a later listing added, and with its streamed pieces in place of the earlier ones. */
+    public Inventory through(
+            SealedObjects other, SegmentRuns archived, StreamedWal streamed, WalSegmentSize segmentSize) {
+        Inventory later = through(other);
+        later.wal.value = wal.get().with(archived.names(segmentSize), streamed);
+        return later;
+    }
+
+    public SealedObjects objects() {
+        return objects;
+    }
+
     public SystemIdentifier system() {
         return system;
     }
@@ -177,19 +194,7 @@ public final class Inventory {
     }
 
     private Optional<WalSegmentSize> readSegmentSize() {
-        return awaitOptional(objects.names(ObjectNames.walPrefix(system))
-                .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Segment)
-                // Try several segments, because the first may be foreign or damaged.
-                .take(3)
-                .transform(inTurn(
-                        name -> objects.facts(name)
-                                .map(facts -> facts.whole("segmentSize").orElse(0))
-                                .onErrorComplete(TidemarkException.class),
-                        1))
-                .filter(WalSegmentSize::isPossible)
-                .map(bytes -> new WalSegmentSize(bytes.intValue()))
-                .next()
-                .switchIfEmpty(new StreamedSegments(objects, system).segmentSize()));
+        return StoredWal.readSegmentSize(objects, system);
     }
 
     /** Returns the segments that are stored in any form. A caller that wants to change them makes a copy. */
@@ -202,11 +207,19 @@ public final class Inventory {
         return wal.get().normal;
     }
 
+    /** Returns the segments to which any object belongs, also a partial segment or a backup history file. */
+    public SegmentRuns namedSegments() {
+        return wal.get().named;
+    }
+
     private StoredWal listWal() {
         StoredWal listed = new StoredWal();
         // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
         listed.listStreamed(new StreamedSegments(objects, system));
-        list(ObjectNames.walPrefix(system), listed::timelineCount, listed::add);
+        list(
+                ObjectNames.walPrefix(system),
+                listed::timelineCount,
+                (name, object) -> listed.add(name, object.sizeBytes()));
         listed.countStreamed(new StreamedSegments(objects, system), this::segmentSize);
         return listed;
     }
@@ -216,13 +229,17 @@ public final class Inventory {
         return wal.get().streamed;
     }
 
-    private void list(String prefix, IntSupplier entries, ObjLongConsumer<CatalogName> add) {
+    private void requireFew(int entries) {
+        if (entries > MOST_ENTRIES) {
+            throw new IntegrityFailed(where + " has more than " + MOST_ENTRIES + " timelines or backups");
+        }
+    }
+
+    private void list(String prefix, IntSupplier entries, BiConsumer<CatalogName, StoredObject> add) {
         awaitDone(objects.list(prefix)
                 .doOnNext(object -> ObjectNames.parse(object.name()).ifPresent(name -> {
-                    if (entries.getAsInt() > MOST_ENTRIES) {
-                        throw new IntegrityFailed(where + " has more than " + MOST_ENTRIES + " timelines or backups");
-                    }
-                    add.accept(name, object.sizeBytes());
+                    requireFew(entries.getAsInt());
+                    add.accept(name, object);
                 })));
     }
 
@@ -292,30 +309,30 @@ public final class Inventory {
      * @param leftOut is asked in the order of the timelines whether a failure only leaves this file out. Otherwise the failure is thrown
      */
     public Map<TimelineId, StoredHistory> readHistories(BiPredicate<TimelineId, Throwable> leftOut) {
-        Map<TimelineId, StoredHistory> all = new TreeMap<>();
-        awaitEach(
-                Flux.fromIterable(histories())
-                        .transform(sideBySideInOrder(
-                                timeline -> StoredHistory.read(objects, system, timeline)
-                                        .materialize()
-                                        .map(read -> Map.entry(timeline, read)),
-                                HISTORIES_AT_ONCE,
-                                1)),
-                read -> {
-                    Throwable failure = read.getValue().getThrowable();
-                    if (failure == null) {
-                        all.put(read.getKey(), requireNonNull(read.getValue().get()));
-                    } else if (!leftOut.test(read.getKey(), failure)) {
-                        awaitDone(Mono.error(failure));
-                    }
-                });
-        return all;
+        return wal.get().readHistories(objects, system, leftOut);
     }
 
     private StoredBackups listBackups() {
-        StoredBackups listed = new StoredBackups(objects, system);
+        StoredBackups listed = new StoredBackups(system);
         list(ObjectNames.backupPrefix(system), listed::count, listed::add);
         return listed;
+    }
+
+    /** Returns headers and captures of all manifests. */
+    public BackupHeads heads() {
+        return heads.get();
+    }
+
+    /** Does the same with their packs. A caller that needs both asks for this first. */
+    public BackupHeads headsWithPacks() {
+        return packs.get();
+    }
+
+    /** Whether nothing is left of the system's backups and WAL, or nothing is stored yet. */
+    public boolean isEmpty() {
+        return manifests().isEmpty()
+                && segments().timelines().isEmpty()
+                && streamed().isEmpty();
     }
 
     /** Returns the backups that have a manifest and were not removed. One that has a tombstone has expired, but is still complete. Opens no manifest. */
@@ -331,7 +348,7 @@ public final class Inventory {
                 .toList();
     }
 
-    /** Returns every label that has objects, ascending, with the state of its backup. Reads the first line of each manifest. */
+    /** Returns every label that has objects, ascending, with the state of its backup.  */
     public List<Backup> backups() {
         return backups.get();
     }
@@ -383,5 +400,14 @@ public final class Inventory {
 
     private List<RivalWal> readRivalWal() {
         return List.copyOf(rivals.get().read(objects, system, normalSegments()));
+    }
+
+    /** Adds at most so many directories of WAL to the index, and returns how many it has added. */
+    public int indexWal(int most) {
+        WalSegmentSize known = segmentSize();
+        return known == null
+                ? 0
+                : new IndexKeeper(new ArchivedLog(objects, system, known))
+                        .update(normalSegments().spans(known), most);
     }
 }

@@ -1,43 +1,41 @@
 package io.tidemark.pipeline.catalog.holdings;
 
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.sinks.SideBySide.sideBySide;
-
 import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
-import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectMissing;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import reactor.core.publisher.Flux;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * The packs of one system that are still needed: those that manifests name, and all packs that running backups may use. Needs
- * one bit for each pack.
+ * The packs of one system that are still needed: those that manifests name, and all packs that running backups may use.
  */
 public final class NeededPacks {
-    private static final int AT_ONCE = 4;
+    private final Inventory inventory;
+    private final SortedMap<BackupLabel, Header> kept = new TreeMap<>();
+    private final Set<BackupLabel> confirmed = new HashSet<>();
 
     private final Map<BackupLabel, BitSet> named = new HashMap<>();
     private final Set<BackupLabel> used = new HashSet<>();
 
-    private NeededPacks(UnfinishedBackups live) {
+    private NeededPacks(Inventory inventory, UnfinishedBackups live) {
+        this.inventory = inventory;
         used.addAll(live.labels());
     }
 
     /**
-     * Reads the first lines of each manifest, except for those of removed backups.
+     * Lists the manifests anew, and collects the packs of all that were not removed.
      *
      * @param removed further backups to leave out; in a dry run their removal is not recorded in the repository
      * @param live the running backups. They must have been listed before: a backup that ends in between is then found by its
@@ -46,30 +44,38 @@ public final class NeededPacks {
      */
     public static NeededPacks of(
             Repository repository, SystemIdentifier system, UnfinishedBackups live, Set<BackupLabel> removed) {
-        NeededPacks needed = new NeededPacks(live);
-        RemovalMarks marks = RemovalMarks.of(repository.objects(), system);
-        awaitDone(repository
-                .objects()
-                .names(ObjectNames.backupPrefix(system))
-                .mapNotNull(name ->
-                        ObjectNames.parse(name).map(CatalogName::original).orElse(null))
-                .ofType(CatalogName.Manifest.class)
-                .filter(manifest -> !removed.contains(manifest.label()))
-                .filterWhen(manifest -> marks.exists(manifest.label()))
-                .transform(sideBySide(
-                        manifest -> packs(repository, manifest.objectName()).doOnNext(needed::add), AT_ONCE, 32)));
+        Inventory inventory = new Inventory(repository, system);
+        NeededPacks needed = new NeededPacks(inventory, live);
+        for (BackupLabel label : inventory.manifests().keySet()) {
+            try {
+                if (!removed.contains(label) && inventory.headsWithPacks().first(label) instanceof Header header) {
+                    needed.kept.put(label, header);
+                    inventory.headsWithPacks().packs(label).forEach(needed::add);
+                }
+            } catch (ObjectMissing gone) {
+                throw new IntegrityFailed(
+                        ObjectNames.manifest(system, label) + " vanished while it was being read", gone);
+            }
+        }
         return needed;
     }
 
-    private static Flux<ManifestLine.Pack> packs(Repository repository, ObjectName name) {
-        return ManifestReader.head(repository.objects().file(name), name + " in " + repository)
-                .ofType(ManifestLine.Pack.class)
-                .onErrorMap(
-                        io.tidemark.sinks.ObjectMissing.class,
-                        gone -> new IntegrityFailed(name + " vanished while it was being read", gone));
+    /**
+     * Reads the manifests that could name packs of a label, so that the index alone never decides that a pack is deleted. A backup takes over
+     * packs only from its parent, or from an interrupted backup just before it. So these are the next backup, and the later ones whose
+     * parent is gone.
+     */
+    public void confirm(BackupLabel label) {
+        SortedMap<BackupLabel, Header> later = kept.tailMap(label);
+        later.forEach((one, header) -> {
+            if ((one.equals(later.firstKey()) || header.parent() != null && !kept.containsKey(header.parent()))
+                    && confirmed.add(one)) {
+                inventory.headsWithPacks().confirm(inventory.objects(), one);
+            }
+        });
     }
 
-    private synchronized void add(ManifestLine.Pack pack) {
+    private void add(ManifestLine.Pack pack) {
         named.computeIfAbsent(pack.label(), label -> new BitSet()).set(pack.number());
     }
 

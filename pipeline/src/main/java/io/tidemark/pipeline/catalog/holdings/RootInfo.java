@@ -1,18 +1,14 @@
 package io.tidemark.pipeline.catalog.holdings;
 
-import static io.tidemark.pipeline.control.Await.awaitList;
-
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the cluster's uuid
  * @param repository the repository's own id
  * @param generation number of the newest keyset
- * @param systems ascending by their digits
+ * @param systems ascending
  */
 public record RootInfo(String cluster, String repository, int generation, List<Inventory> systems) {
     public RootInfo {
@@ -30,14 +26,21 @@ public record RootInfo(String cluster, String repository, int generation, List<I
 
     /** Reads all that a report or a maintenance run asks of each system: {@link Inventory#timelines}, {@link Inventory#backups}, the conflicting WAL and the damage. */
     public static RootInfo of(Repository repository) {
-        List<Inventory> systems = new ArrayList<>();
-        for (SystemIdentifier system : awaitList(Systems.of(repository.store()))) {
-            Inventory inventory = new Inventory(repository, system);
+        return of(repository, Inventory::heads);
+    }
+
+    /** Does the same, and also reads {@link Inventory#headsWithPacks}. */
+    public static RootInfo withPacks(Repository repository) {
+        return of(repository, Inventory::headsWithPacks);
+    }
+
+    private static RootInfo of(Repository repository, Consumer<Inventory> readHeads) {
+        List<Inventory> systems = Inventory.all(repository);
+        for (Inventory inventory : systems) {
+            readHeads.accept(inventory);
             inventory.timelines();
             inventory.backups();
             inventory.rivalWal();
-            inventory.damage();
-            systems.add(inventory);
         }
         return new RootInfo(
                 repository.marker().cluster(),

@@ -6,17 +6,16 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.manifest.ManifestReader;
-import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,9 +28,9 @@ final class StoredBackups {
     /** How many backups are described at the same time. */
     private static final int BACKUPS_AT_ONCE = 8;
 
-    private final SealedObjects objects;
     private final SystemIdentifier system;
     private final SortedMap<BackupLabel, BackupObjects> listed = new TreeMap<>();
+    private final SortedMap<BackupLabel, String> manifests = new TreeMap<>();
 
     /** The objects that have one backup's label. */
     private record BackupObjects(boolean hasManifest, long storedBytes, long packs) {
@@ -41,8 +40,7 @@ final class StoredBackups {
         }
     }
 
-    StoredBackups(SealedObjects objects, SystemIdentifier system) {
-        this.objects = objects;
+    StoredBackups(SystemIdentifier system) {
         this.system = system;
     }
 
@@ -51,7 +49,8 @@ final class StoredBackups {
     }
 
     /** Ignores names that belong to no backup. */
-    void add(CatalogName name, long sizeBytes) {
+    void add(CatalogName name, StoredObject object) {
+        long sizeBytes = object.sizeBytes();
         if (name instanceof CatalogName.Intent intent) {
             listed.merge(intent.label(), new BackupObjects(/* hasManifest= */ false, sizeBytes, 0), BackupObjects::and);
         } else if (name.original() instanceof CatalogName.Pack pack) {
@@ -60,14 +59,17 @@ final class StoredBackups {
                     new BackupObjects(/* hasManifest= */ false, sizeBytes, name.equals(pack) ? 1 : 0),
                     BackupObjects::and);
         } else if (name.original() instanceof CatalogName.Manifest manifest) {
+            manifests.merge(manifest.label(), sizeBytes + "@" + object.modified(), (one, second) -> one + " " + second);
             listed.merge(
                     manifest.label(), new BackupObjects(/* hasManifest= */ true, sizeBytes, 0), BackupObjects::and);
         }
     }
 
-    SortedMap<BackupLabel, Removal> readRemovals() {
+    BackupHeads readHeads(SealedObjects objects, BackupHeads.Depth depth) {
+        return BackupHeads.read(objects, system, manifests, depth);
+    }
 
-        RemovalMarks removals = RemovalMarks.of(objects, system);
+    SortedMap<BackupLabel, Removal> readRemovals(RemovalMarks removals) {
         SortedMap<BackupLabel, Removal> all = new TreeMap<>();
         listed.forEach((label, stored) -> {
             if (stored.hasManifest()) {
@@ -78,16 +80,13 @@ final class StoredBackups {
         return Collections.unmodifiableSortedMap(all);
     }
 
-    List<Backup> readBackups() {
-
-        RemovalMarks removals = RemovalMarks.of(objects, system);
+    List<Backup> readBackups(RemovalMarks removals, BackupHeads heads) {
         return List.copyOf(awaitList(Flux.fromIterable(listed.entrySet())
-                .transform(
-                        sideBySideInOrder(one -> backup(one.getKey(), one.getValue(), removals), BACKUPS_AT_ONCE, 1))));
+                .transform(sideBySideInOrder(
+                        one -> backup(one.getKey(), one.getValue(), removals, heads), BACKUPS_AT_ONCE, 1))));
     }
 
-    private Mono<Backup> backup(BackupLabel label, BackupObjects stored, RemovalMarks removals) {
-        ObjectName manifest = ObjectNames.manifest(system, label);
+    private Mono<Backup> backup(BackupLabel label, BackupObjects stored, RemovalMarks removals, BackupHeads heads) {
         Backup unfinished = new Backup(
                 label,
                 null,
@@ -97,18 +96,19 @@ final class StoredBackups {
                 stored.packs(),
                 null,
                 removals.isHeld(label));
+        if (!stored.hasManifest()) {
+            return removals.exists(label)
+                    .map(exists -> exists ? unfinished : unfinished.with(State.REMOVED, null, null, null));
+        }
         return removals.of(label)
                 .flatMap(removal -> {
                     if (removal.phase() == RemovalMarks.Phase.REMOVED) {
                         return Mono.just(unfinished.with(State.REMOVED, null, null, removal.tombstone()));
                     }
-                    return !stored.hasManifest()
-                            ? Mono.just(unfinished)
-                            : ManifestReader.lines(objects.file(manifest), manifest.value())
-                                    .next()
-                                    .map(line -> line instanceof Header header
-                                            ? unfinished.with(State.COMPLETE, header, null, removal.tombstone())
-                                            : unfinished.with(State.ABANDONED, null, null, null));
+                    return Mono.fromSupplier(() -> heads.first(label))
+                            .map(line -> line instanceof Header header
+                                    ? unfinished.with(State.COMPLETE, header, null, removal.tombstone())
+                                    : unfinished.with(State.ABANDONED, null, null, null));
                 })
                 .onErrorResume(
                         Unreadable::isAboutOneObject,

@@ -1,13 +1,23 @@
 package io.tidemark.pipeline.catalog.holdings;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.StreamPiece;
 import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Gap;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
@@ -15,26 +25,34 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.failure.TidemarkException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** What the names below {@code wal/} and {@code stream/} say about one system: its segments in all forms, and its history files. Names must come in their order. */
 final class StoredWal {
     private static final int MOST_GAPS = 20;
+    private static final int HISTORIES_AT_ONCE = 4;
 
     /** Segments that can be read without a key of pg_tde. */
-    final SegmentRuns normal = new SegmentRuns();
+    final SegmentRuns normal;
 
     /** The same, and those that are still encrypted by pg_tde, or that streamed pieces cover completely. The name of such a segment does not tell whether it is partial. */
-    final SegmentRuns all = new SegmentRuns();
+    final SegmentRuns all;
 
+    final SegmentRuns named = new SegmentRuns();
     final SortedSet<TimelineId> histories = new TreeSet<>();
     StreamedWal streamed = new StreamedWal();
     private final SortedMap<TimelineId, Counts> counts = new TreeMap<>();
@@ -45,6 +63,15 @@ final class StoredWal {
         private long partials;
         private long asFound;
         private long again;
+    }
+
+    StoredWal() {
+        this(new SegmentRuns(), new SegmentRuns());
+    }
+
+    private StoredWal(SegmentRuns normal, SegmentRuns all) {
+        this.normal = normal;
+        this.all = all;
     }
 
     /** Ignores names that are not WAL. */
@@ -65,6 +92,9 @@ final class StoredWal {
         Counts count = counts.computeIfAbsent(timeline, any -> new Counts());
         count.storedBytes += sizeBytes;
         count.again += name instanceof CatalogName.Again ? 1 : 0;
+        if (segment != null) {
+            named.add(segment, 0);
+        }
         if (segment == null) {
             histories.add(timeline);
         } else if (file instanceof CatalogName.Segment) {
@@ -144,5 +174,57 @@ final class StoredWal {
                     count.again));
         });
         return timelines;
+    }
+
+    /** Returns a copy with more segments and other pieces. The counts of each timeline stay as they were. */
+    StoredWal with(Stream<WalSegmentName> archived, StreamedWal pieces) {
+        StoredWal later = new StoredWal(normal.copy(), all.copy());
+        later.histories.addAll(histories);
+        later.counts.putAll(counts);
+        later.streamed = pieces;
+        archived.forEach(segment -> {
+            later.normal.add(segment, 0);
+            later.all.add(segment, 0);
+        });
+        return later;
+    }
+
+    static Optional<WalSegmentSize> readSegmentSize(SealedObjects objects, SystemIdentifier system) {
+        return awaitOptional(objects.names(ObjectNames.walPrefix(system))
+                .filter(name -> ObjectNames.archivedSegment(name) != null)
+                // Try several segments, because the first may be foreign or damaged.
+                .take(3)
+                .transform(inTurn(
+                        name -> objects.facts(name)
+                                .map(facts -> facts.whole("segmentSize").orElse(0))
+                                .onErrorComplete(TidemarkException.class),
+                        1))
+                .filter(WalSegmentSize::isPossible)
+                .map(bytes -> new WalSegmentSize(bytes.intValue()))
+                .next()
+                .switchIfEmpty(new StreamedSegments(objects, system).segmentSize()));
+    }
+
+    /** See {@link Inventory#readHistories}. */
+    Map<TimelineId, StoredHistory> readHistories(
+            SealedObjects objects, SystemIdentifier system, BiPredicate<TimelineId, Throwable> leftOut) {
+        Map<TimelineId, StoredHistory> found = new TreeMap<>();
+        awaitEach(
+                Flux.fromIterable(histories)
+                        .transform(sideBySideInOrder(
+                                timeline -> StoredHistory.read(objects, system, timeline)
+                                        .materialize()
+                                        .map(read -> Map.entry(timeline, read)),
+                                HISTORIES_AT_ONCE,
+                                1)),
+                read -> {
+                    Throwable failure = read.getValue().getThrowable();
+                    if (failure == null) {
+                        found.put(read.getKey(), requireNonNull(read.getValue().get()));
+                    } else if (!leftOut.test(read.getKey(), failure)) {
+                        awaitDone(Mono.error(failure));
+                    }
+                });
+        return found;
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -62,6 +63,7 @@ public final class ArchivedLog {
     private final StoredSegments segments;
     private final LogIndex index;
     private final Uninspected uninspected;
+    private final Predicate<WalSegmentName> listed;
     private final NavigableMap<WalSegmentName, Throwable> unreadable = new ConcurrentSkipListMap<>();
     private final AtomicBoolean hasPassedOver = new AtomicBoolean();
 
@@ -82,9 +84,11 @@ public final class ArchivedLog {
         this.segments = segments;
         this.index = new LogIndex(objects, system);
         this.uninspected = Uninspected.READ;
+        this.listed = any -> true;
     }
 
-    private ArchivedLog(ArchivedLog all, Uninspected uninspected) {
+    private ArchivedLog(ArchivedLog all, Uninspected uninspected, Predicate<WalSegmentName> listed) {
+        this.listed = listed;
         this.objects = all.objects;
         this.system = all.system;
         this.size = all.size;
@@ -95,7 +99,12 @@ public final class ArchivedLog {
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */
     public ArchivedLog ofInspected() {
-        return new ArchivedLog(this, Uninspected.PASSED_OVER);
+        return new ArchivedLog(this, Uninspected.PASSED_OVER, listed);
+    }
+
+    /** Returns the same log, whose searches ask only for the segments that a listing has shown. */
+    public ArchivedLog ofListed(Predicate<WalSegmentName> stored) {
+        return new ArchivedLog(this, uninspected, stored);
     }
 
     /** Whether a search has skipped a segment that was never inspected. */
@@ -139,9 +148,9 @@ public final class ArchivedLog {
         return new TimelineSpans(objects, index, system, size).withStreamed();
     }
 
-    /** Does the same without streamed WAL. */
-    Mono<List<LogSpan>> archivedSpans() {
-        return new TimelineSpans(objects, index, system, size).spans().collectList();
+    /** Does the same from a listing, without a request. */
+    public List<LogSpan> spans(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
+        return new TimelineSpans(objects, index, system, size).extended(archived, streamed, histories);
     }
 
     public SealedObjects objects() {
@@ -218,7 +227,7 @@ public final class ArchivedLog {
         return Flux.fromStream(() -> run.span().names(size, order))
                 .filter(segment -> {
                     SegmentLog known = run.segments().get(segment);
-                    return known == null || question.mayBeIn(known.facts());
+                    return listed.test(segment) && (known == null || question.mayBeIn(known.facts()));
                 })
                 .transform(sideBySideInOrder(
                         segment -> described(segment, run.segments().get(segment)), AT_ONCE, 1))
@@ -292,7 +301,7 @@ public final class ArchivedLog {
     /** Returns the stored description of a segment; empty if it was never inspected. */
     Mono<SegmentLog> stored(WalSegmentName segment) {
         return segments.find(segment)
-                .filter(form -> !form.isStreamed())
+                .filter(form -> !form.isStreamed() && !form.isEncrypted())
                 .map(StoredSegments.Form::facts)
                 .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts))
                         .switchIfEmpty(Mono.defer(() -> index.segment(segment)))

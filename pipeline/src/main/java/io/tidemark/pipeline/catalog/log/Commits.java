@@ -60,23 +60,24 @@ public final class Commits {
         return log.records(found.segment(), commits::add).then(Mono.fromSupplier(() -> commits.latest));
     }
 
-    /**
-     * Returns the last segment of a span that has a commit, and the time of its latest one. If the records of a segment cannot be read, the
-     * last end of a transaction counts as a commit.
-     */
+    /** Does the same. If the records cannot be read, the last end of a transaction counts as a commit. */
+    public static Mono<Instant> latestIfReadable(ArchivedLog log, SegmentLog found) {
+        return latest(log, found)
+                .onErrorResume(
+                        why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
+                        why -> Mono.justOrEmpty(found.facts().ends()).map(LogFacts.Ends::to));
+    }
+
+    public static boolean mayBeIn(LogFacts facts) {
+        return facts.isCut(LogFacts.Part.ENDS)
+                || facts.ends() != null && facts.ends().commits() > 0;
+    }
+
+    /** Returns the last segment of a span that has a commit, and the time of its latest one. */
     public static Optional<Map.Entry<WalSegmentName, Instant>> last(ArchivedLog log, LogSpan span) {
-        return awaitOptional(log.backwards(
-                        List.of(span),
-                        facts -> facts.isCut(LogFacts.Part.ENDS)
-                                || facts.ends() != null && facts.ends().commits() > 0)
+        return awaitOptional(log.backwards(List.of(span), Commits::mayBeIn)
                 .transform(inTurn(
-                        found -> latest(log, found)
-                                .onErrorResume(
-                                        why -> Unreadable.isAboutOneObject(why) || why instanceof KeysFailed,
-                                        why -> Mono.justOrEmpty(found.facts().ends())
-                                                .map(LogFacts.Ends::to))
-                                .map(time -> Map.entry(found.segment(), time)),
-                        1))
+                        found -> latestIfReadable(log, found).map(time -> Map.entry(found.segment(), time)), 1))
                 .next());
     }
 

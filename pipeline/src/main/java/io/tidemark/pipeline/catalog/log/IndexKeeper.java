@@ -7,116 +7,154 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.LogIndex.Contents;
 import io.tidemark.pipeline.catalog.log.LogIndex.Counted;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
- * Adds new segments to the index, so that later questions need not request each segment's facts. It adds only directories that
- * are complete, and only segments that were inspected when they were archived, so it never reads a segment.
+ * Adds new segments to the index, so that later questions need not request each segment's facts. It adds only segments that were
+ * inspected when they were archived, so it never reads a segment. One use.
  */
 public final class IndexKeeper {
+    /** The newest directory still grows. Its object is written again only after so many new segments. */
+    public static final int MOST_NEW_SEGMENTS = 32;
+
     private static final int REQUESTS_AT_ONCE = 32;
 
-    /** The object about 256 directories is written again only after so many new ones. */
-    private static final int MOST_NEW = 16;
+    /** The same for the object about the newest 256 directories. */
+    private static final int MOST_NEW_RUNS = 16;
 
     private final ArchivedLog log;
     private final WalSegmentSize size;
+    private final Map<String, RunLog> added = new HashMap<>();
 
     public IndexKeeper(ArchivedLog log) {
         this.log = log;
         this.size = log.segmentSize();
     }
 
-    /** Updates the index of the newest system in a repository. Does nothing if the repository has no WAL. */
-    public static int update(Repository repository, int most) {
-        return awaitOptional(ArchivedLog.of(repository, null))
-                .map(log -> new IndexKeeper(log).update(most))
-                .orElse(0);
-    }
-
     /**
      * Adds some directories, the newest first.
      *
+     * @param stored the segments that a listing has shown under their normal names, ascending
      * @param most the largest number of directories to add
      * @return how many were added; fails with the store's errors
      */
-    public int update(int most) {
-        List<LogSpan> spans = await(log.archivedSpans());
-        List<RunLog> added = new ArrayList<>();
-        for (int i = spans.size() - 1; i >= 0 && added.size() < most; i--) {
-            add(spans.get(i), added, most);
+    public int update(List<LogSpan> stored, int most) {
+        NavigableMap<String, List<LogSpan>> runs = stored.stream()
+                .filter(span -> span.last().fits(size))
+                .flatMap(span -> span.runs(size, LogSpan.Order.OLDEST_FIRST))
+                .collect(Collectors.groupingBy(part -> part.first().run(), TreeMap::new, Collectors.toList()));
+        // A small archive needs no index.
+        if (runs.values().stream().mapToLong(this::count).sum() < MOST_NEW_SEGMENTS) {
+            return 0;
         }
-        added.stream().map(run -> LogIndex.group(run.run())).distinct().forEach(group -> group(group, added));
+        Set<TimelineId> uninspected = new HashSet<>();
+        for (Map.Entry<String, List<LogSpan>> run : runs.descendingMap().entrySet()) {
+            TimelineId timeline = run.getValue().get(0).timeline();
+            if (added.size() < most
+                    && !uninspected.contains(timeline)
+                    && !add(
+                            run.getKey(),
+                            run.getValue(),
+                            run.getKey().equals(runs.lastKey()) ? MOST_NEW_SEGMENTS : 1)) {
+                uninspected.add(timeline);
+            }
+        }
+        runs.keySet().stream()
+                .map(LogIndex::group)
+                .distinct()
+                .forEach(group -> group(group, runs.lastKey().startsWith(group) ? MOST_NEW_RUNS : 2));
         return added.size();
     }
 
-    private void add(LogSpan span, List<RunLog> added, int most) {
-        Contents contents = await(log.index().of(span.timeline()));
-        // The last directory may still grow.
-        for (Iterator<LogSpan> runs =
-                        span.runs(size, LogSpan.Order.NEWEST_FIRST).skip(1).iterator();
-                runs.hasNext() && added.size() < most; ) {
-            WalSegmentName first = runs.next().first();
-            int known = Optional.ofNullable(contents.runs().get(first.run()))
-                    .map(Counted::count)
-                    .orElse(0);
-            List<WalSegmentName> names = known >= size.segmentsPerLogId()
-                    ? List.of()
-                    : awaitList(log.objects()
-                            .names(ObjectNames.runPrefix(log.system(), first))
-                            .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
-                            .ofType(CatalogName.Segment.class)
-                            .map(CatalogName.Segment::segment));
-            if (names.size() <= known) {
-                continue;
-            }
-            List<SegmentLog> segments = awaitOptional(log.stored(names.get(0))).isEmpty()
-                    ? List.of()
-                    : awaitList(
-                            Flux.fromIterable(names).transform(sideBySideInOrder(log::stored, REQUESTS_AT_ONCE, 1)));
-            if (segments.size() < names.size()) {
-                // The directory was archived by a version that did not inspect segments, and so were all older ones.
-                return;
-            }
-            awaitDone(log.index().keepRun(first.run(), segments));
-            added.add(RunLog.of(first.run(), segments));
+    private long count(List<LogSpan> spans) {
+        return spans.stream().mapToLong(span -> span.count(size)).sum();
+    }
+
+    /** Returns false if the directory was archived by a version that did not inspect segments. So were all older ones. */
+    private boolean add(String run, List<LogSpan> spans, int leastNew) {
+        Contents contents = await(log.index().of(spans.get(0).timeline()));
+        Counted before = contents.runs().get(run);
+        if (count(spans) - (before == null ? 0 : before.count()) < leastNew) {
+            return true;
         }
+        Map<WalSegmentName, SegmentLog> segments =
+                new TreeMap<>(awaitOptional(log.index().segments(contents, run)).orElse(Map.of()));
+        // A segment may have expired since the listing. One that is corrupt is left out, and searches then meet it
+        // themselves.
+        List<Optional<SegmentLog>> read = awaitList(Flux.fromIterable(LogSpan.names(spans, size)
+                        .filter(name -> !segments.containsKey(name))
+                        .toList())
+                .transform(sideBySideInOrder(
+                        name -> log.stored(name).singleOptional().onErrorComplete(Unreadable::isAboutOneObject),
+                        REQUESTS_AT_ONCE,
+                        1))
+                .takeUntil(Optional::isEmpty));
+        if (read.contains(Optional.<SegmentLog>empty())) {
+            return false;
+        }
+        read.stream().map(Optional::orElseThrow).forEach(one -> segments.put(one.segment(), one));
+        if (segments.size() > (before == null ? 0 : before.count())) {
+            awaitDone(log.index().keepRun(run, List.copyOf(segments.values())));
+            forget(before);
+            added.put(run, RunLog.of(run, List.copyOf(segments.values())));
+        }
+        return true;
     }
 
     /** Writes the object about 256 directories again, if enough of them are new. */
-    private void group(String group, List<RunLog> added) {
+    private void group(String group, int leastNew) {
         Contents contents =
                 await(log.index().of(WalSegmentName.parse(group + "0000000000").timeline()));
-        Map<String, RunLog> known = await(log.index().group(contents, group)).runs();
-        Map<String, RunLog> runs = new TreeMap<>(known);
-        added.stream().filter(run -> LogIndex.group(run.run()).equals(group)).forEach(run -> runs.put(run.run(), run));
-        List<String> others =
-                new ArrayList<>(contents.runs().subMap(group, group + "~").keySet());
-        others.removeAll(runs.keySet());
-        if (runs.size() + others.size() - known.size() >= MOST_NEW) {
-            awaitEach(
-                    Flux.fromIterable(others)
-                            .transform(sideBySideInOrder(
-                                    run -> log.index()
-                                            .segments(contents, run)
-                                            .map(segments -> RunLog.of(run, List.copyOf(segments.values()))),
-                                    REQUESTS_AT_ONCE,
-                                    1)),
-                    run -> runs.put(run.run(), run));
+        Map<String, Integer> counts = new TreeMap<>();
+        contents.runs().subMap(group, group + "~").forEach((run, object) -> counts.put(run, object.count()));
+        added.values().stream()
+                .filter(run -> run.run().startsWith(group))
+                .forEach(run -> counts.put(run.run(), run.segments()));
+        Counted before = contents.groups().get(group);
+        int known = before == null ? 0 : before.count();
+        if (counts.values().stream().mapToInt(count -> count).sum() - known
+                <= (leastNew - 1) * size.segmentsPerLogId()) {
+            return;
+        }
+        Map<String, RunLog> runs =
+                new TreeMap<>(await(log.index().group(contents, group)).runs());
+        runs.values().forEach(run -> counts.remove(run.run(), run.segments()));
+        awaitEach(
+                Flux.fromIterable(counts.keySet())
+                        .transform(sideBySideInOrder(
+                                run -> Mono.justOrEmpty(added.get(run))
+                                        .switchIfEmpty(log.index()
+                                                .segments(contents, run)
+                                                .map(segments -> RunLog.of(run, List.copyOf(segments.values())))),
+                                REQUESTS_AT_ONCE,
+                                1)),
+                run -> runs.put(run.run(), run));
+        if (runs.values().stream().mapToInt(RunLog::segments).sum() > known) {
             awaitDone(log.index().keepGroup(group, List.copyOf(runs.values())));
+            forget(before);
+        }
+    }
+
+    private void forget(@Nullable Counted replaced) {
+        if (replaced != null) {
+            awaitDone(log.objects().forget(replaced.name()));
         }
     }
 }

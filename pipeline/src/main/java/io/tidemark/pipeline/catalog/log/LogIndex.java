@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * The index of a system's log. It is a cache with one object for each directory of segments, one for each 256 directories, and
- * one for each segment that had to be read. An object that cannot be read counts as missing, and failures to write are ignored.
+ * one for each segment that had to be read. An object that cannot be read counts as missing.
  */
 final class LogIndex {
     /** So many hexadecimal digits of their names are the same for 256 directories. */
@@ -114,7 +114,9 @@ final class LogIndex {
     }
 
     Mono<Void> keep(SegmentLog segment) {
-        return put(one(segment.segment()), IndexText.ofSegments(List.of(segment)), segment.archived());
+        // A user who may only read gets the same answer, but the next question takes as long again.
+        return put(one(segment.segment()), IndexText.ofSegments(List.of(segment)), segment.archived())
+                .onErrorComplete();
     }
 
     /** @param segments all segments of the directory, in order */
@@ -150,8 +152,6 @@ final class LogIndex {
                                 text,
                                 digest -> Facts.of("index", digest, written, "tidemark"),
                                 objects.compress(COMPRESSION_LEVEL)))
-                // A user who may only read gets the same answer, but the next question takes as long again.
-                .onErrorResume(failed -> Mono.empty())
                 .then();
     }
 

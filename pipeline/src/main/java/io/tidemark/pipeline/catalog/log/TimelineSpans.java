@@ -64,7 +64,7 @@ final class TimelineSpans {
                 .collectList();
     }
 
-    private List<LogSpan> extended(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
+    List<LogSpan> extended(List<LogSpan> archived, StreamedWal streamed, List<TimelineHistory> histories) {
         Map<TimelineId, LogSpan> spans = new TreeMap<>();
         archived.forEach(span -> spans.put(span.timeline(), span));
         for (StreamedWal.Part part : streamed.parts(

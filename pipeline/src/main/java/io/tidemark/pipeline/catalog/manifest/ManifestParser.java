@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,13 +40,22 @@ final class ManifestParser {
      * @throws IntegrityFailed naming the line
      */
     void feed(ByteBuffer bytes, Consumer<ManifestLine> lines) {
-        while (bytes.hasRemaining()) {
+        feedWhile(bytes, line -> {
+            lines.accept(line);
+            return true;
+        });
+    }
+
+    /** Does the same, but stops after the first line that is answered with false. */
+    void feedWhile(ByteBuffer bytes, Predicate<ManifestLine> lines) {
+        boolean wanted = true;
+        while (wanted && bytes.hasRemaining()) {
             int newline = newlineIn(bytes);
             int end = newline < 0 ? bytes.limit() : newline;
             append(bytes, end - bytes.position());
             if (newline >= 0) {
                 bytes.get();
-                lines.accept(parsed());
+                wanted = lines.test(parsed());
                 length = 0;
                 number++;
             }

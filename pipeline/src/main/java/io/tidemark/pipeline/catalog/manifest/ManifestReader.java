@@ -2,8 +2,10 @@ package io.tidemark.pipeline.catalog.manifest;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.pipeline.stage.Buffers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 
 /** Reads manifests as streams. */
@@ -22,9 +24,13 @@ public final class ManifestReader {
      * @param name the manifest's name in messages: location and label
      */
     public static Flux<ManifestLine> lines(Flux<ByteBuf> content, String name) {
+        return lines(content, name, line -> true);
+    }
+
+    private static Flux<ManifestLine> lines(Flux<ByteBuf> content, String name, Predicate<ManifestLine> wanted) {
         return Flux.defer(() -> {
             ManifestParser parser = new ManifestParser(name);
-            return content.concatMapIterable(buffer -> parsed(parser, buffer), 1)
+            return content.concatMapIterable(buffer -> parsed(parser, buffer, wanted), 1)
                     .concatWith(Flux.defer(() -> {
                         parser.end();
                         return Flux.empty();
@@ -35,14 +41,25 @@ public final class ManifestReader {
 
     /** Returns the lines before the files, which name all objects that the backup needs, and reads no further. */
     public static Flux<ManifestLine> head(Flux<ByteBuf> content, String name) {
-        return lines(content, name).takeWhile(line -> line.kind().compareTo(ManifestLine.Kind.FILE) < 0);
+        Predicate<ManifestLine> inHead = line -> line.kind().compareTo(ManifestLine.Kind.FILE) < 0;
+        return lines(content, name, inHead).takeWhile(inHead);
+    }
+
+    /**
+     * Parses one line without its context.
+     *
+     * @throws IllegalArgumentException if it is not a line of a manifest
+     */
+    public static ManifestLine line(String text) {
+        byte[] bytes = text.strip().getBytes(StandardCharsets.UTF_8);
+        return ManifestLineReader.read(bytes, bytes.length);
     }
 
     /** If this method fails, the operator that called it discards the buffer. */
-    private static List<ManifestLine> parsed(ManifestParser parser, ByteBuf buffer) {
+    private static List<ManifestLine> parsed(ManifestParser parser, ByteBuf buffer, Predicate<ManifestLine> wanted) {
         List<ManifestLine> lines = new ArrayList<>();
         if (buffer.isReadable()) {
-            parser.feed(buffer.nioBuffer(), lines::add);
+            parser.feedWhile(buffer.nioBuffer(), line -> lines.add(line) && wanted.test(line));
         }
         buffer.release();
         return lines;

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.catalog.pack;
 
-import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
-
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
@@ -10,11 +8,12 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.sinks.ObjectName;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import reactor.core.publisher.Flux;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 
 /**
@@ -56,25 +55,30 @@ public final class LiveBytes {
         return facts.with(FACT, Base64.getEncoder().encodeToString(all));
     }
 
-    /** Reads what some backups need together. A backup without the fact counts as needing all of its packs. */
-    public static Mono<LiveBytes> of(SealedObjects objects, SystemIdentifier system, List<BackupLabel> backups) {
-        return Flux.fromIterable(backups)
-                .map(label -> ObjectNames.manifest(system, label))
-                .transform(sideBySideInOrder(
-                        name -> Mono.zip(
-                                        objects.facts(name),
-                                        ManifestReader.head(objects.file(name), name.value())
-                                                .ofType(Pack.class)
-                                                .collectList())
-                                .onErrorComplete(Unreadable::isAboutOneObject),
-                        4,
-                        1))
-                .collect(LiveBytes::new, (all, one) -> all.add(one.getT1(), one.getT2()));
+    /** Reads what one backup needs. */
+    public static Mono<LiveBytes> of(SealedObjects objects, SystemIdentifier system, BackupLabel backup) {
+        ObjectName name = ObjectNames.manifest(system, backup);
+        return Mono.zip(
+                        objects.facts(name),
+                        ManifestReader.head(objects.file(name), name.value())
+                                .ofType(Pack.class)
+                                .collectList(),
+                        (facts, packs) -> {
+                            LiveBytes live = new LiveBytes();
+                            live.add(fact(facts), packs);
+                            return live;
+                        })
+                .onErrorComplete(Unreadable::isAboutOneObject);
     }
 
-    /** A later backup needs of a pack only what an earlier one needs, so the largest share covers the others. */
-    private void add(Facts facts, List<Pack> packs) {
-        byte[] known = facts.text(FACT)
+    /** Returns the fact of a manifest. A backup without it counts as needing all of its packs. */
+    public static String fact(Facts facts) {
+        return facts.text(FACT).orElse("");
+    }
+
+    /** Adds a backup. A later one needs of a pack only what an earlier one needs, so the largest share covers the others. */
+    public void add(String fact, List<Pack> packs) {
+        byte[] known = Optional.of(fact)
                 .filter(text -> text.matches("[A-Za-z0-9+/]*+={0,2}") && text.length() % 4 == 0)
                 .map(Base64.getDecoder()::decode)
                 .orElse(new byte[0]);

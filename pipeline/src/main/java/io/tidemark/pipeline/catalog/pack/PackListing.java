@@ -25,6 +25,8 @@ public final class PackListing {
     /** How many faults are passed to the repository's witness. Each of them is read once more. */
     private static final int MOST_TOLD = 20;
 
+    private static final int MOST_LISTINGS = 32;
+
     private PackListing() {}
 
     /**
@@ -64,8 +66,14 @@ public final class PackListing {
                 faults.put(name.value(), new Fault(name, pack, null));
                 labels.add(pack.label());
             }
-            return Flux.fromIterable(labels)
-                    .transform(inTurn(label -> listing.apply(ObjectNames.packPrefix(system, label)), 1))
+            // One page of a listing has 1 000 objects, so one listing of everything is cheaper than many short ones.
+            List<String> prefixes = labels.size() > MOST_LISTINGS
+                    ? List.of(ObjectNames.backupPrefix(system))
+                    : labels.stream()
+                            .map(label -> ObjectNames.packPrefix(system, label))
+                            .toList();
+            return Flux.fromIterable(prefixes)
+                    .transform(inTurn(listing, 1))
                     .doOnNext(object -> ObjectNames.parse(object.name())
                             .ifPresent(name -> faults.computeIfPresent(
                                     name.original().objectName().value(),

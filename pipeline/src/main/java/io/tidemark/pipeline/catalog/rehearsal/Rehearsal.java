@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.UtcTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param measured null if the copy did not reach the target
  * @param checks how many were run: one of amcheck for each database, and the user's queries
  * @param problem null if it has passed
+ * @param system null if there was no plan, and in the records of earlier versions
  */
 public record Rehearsal(
         Instant started,
@@ -34,7 +36,8 @@ public record Rehearsal(
         @Nullable BackupLabel backup,
         @Nullable Measured measured,
         int checks,
-        @Nullable String problem) {
+        @Nullable String problem,
+        @Nullable SystemIdentifier system) {
     public static final String KIND = "rehearsal";
     private static final int FORMAT = 1;
 
@@ -90,6 +93,7 @@ public record Rehearsal(
         json.add("measured", measured == null ? null : json(measured));
         json.addProperty("checks", checks);
         json.addProperty("problem", problem);
+        json.addProperty("system", system == null ? null : system.toString());
         return (json + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
@@ -118,7 +122,8 @@ public record Rehearsal(
                 json.isNull("backup") ? null : json.parsed("backup", BackupLabel::new),
                 json.isNull("measured") ? null : measured(json.object("measured")),
                 json.integer("checks", 0, Integer.MAX_VALUE),
-                json.textOrNull("problem"));
+                json.textOrNull("problem"),
+                !json.has("system") || json.isNull("system") ? null : json.parsed("system", SystemIdentifier::parse));
     }
 
     private static Measured measured(JsonFields json) {

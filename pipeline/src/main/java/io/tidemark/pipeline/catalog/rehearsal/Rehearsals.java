@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,9 +37,13 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
 
     /** Reads the records from the newest on, until one has passed. One that is corrupt counts as absent. Waits. */
     public static Rehearsals of(SealedObjects objects, Instant now) {
+        return of(objects, now, any -> true);
+    }
+
+    private static Rehearsals of(SealedObjects objects, Instant now, Predicate<Rehearsal> counts) {
         Rehearsal last = null;
         for (RehearsalName name : newestFirst(objects, now)) {
-            Rehearsal one = read(objects, name).orElse(null);
+            Rehearsal one = read(objects, name).filter(counts).orElse(null);
             last = last == null ? one : last;
             if (one != null && one.passed()) {
                 return new Rehearsals(last, one, now);
@@ -47,10 +52,10 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
         return new Rehearsals(last, null, now);
     }
 
-    /** Does the same for reports that are about other things: an identity that may not read the records gets none. */
-    public static Rehearsals ifAllowed(SealedObjects objects, Instant now) {
+    /** Does the same for reports, which count only some of the rehearsals. An identity that may not read the records gets none. */
+    public static Rehearsals ifAllowed(SealedObjects objects, Instant now, Predicate<Rehearsal> counts) {
         try {
-            return of(objects, now);
+            return of(objects, now, counts);
         } catch (AccessRefused refused) {
             return new Rehearsals(null, null, now);
         }
@@ -92,5 +97,13 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
                 awaitDone(repository.store().delete(old.objectName()));
             }
         }
+    }
+
+    /** Leaves out those that do not count. */
+    public Rehearsals only(Predicate<Rehearsal> counts) {
+        return new Rehearsals(
+                last != null && counts.test(last) ? last : null,
+                lastPassed != null && counts.test(lastPassed) ? lastPassed : null,
+                at);
     }
 }

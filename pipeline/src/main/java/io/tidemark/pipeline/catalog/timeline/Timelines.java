@@ -11,7 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +83,10 @@ public final class Timelines {
         return known(timeline).map(found -> TimelinePath.of(found.history()));
     }
 
+    public SegmentRuns wal() {
+        return wal;
+    }
+
     public WalSegmentSize size() {
         return size;
     }
@@ -112,24 +116,11 @@ public final class Timelines {
         return backup.origin() == BackupOrigin.STOPPED || replays(backup, path, backup.archivedUntil());
     }
 
-    /**
-     * Returns the backup that ends first of those from which replay reaches a position on a timeline; empty if there is none. It may lie on an ancestor.
-     *
-     * @param needed the WAL before this position must be there. It is before {@code position} if another timeline has a copy of the rest
-     */
-    public Optional<Header> firstReaching(List<Header> backups, TimelineId timeline, Lsn position, Lsn needed) {
-        TimelinePath path = path(timeline).orElseGet(() -> TimelinePath.of(TimelineHistory.none(timeline)));
-        return backups.stream()
-                .filter(backup -> path.contains(backup)
-                        && !backup.stop().lsn().isAfter(position)
-                        && replays(backup, path, needed))
-                // PostgreSQL asks for the history file of every timeline on the way.
-                .filter(backup -> path.legs().stream()
-                        .map(TimelinePath.Leg::timeline)
-                        .allMatch(on -> on.compareTo(backup.timeline()) <= 0 || known.containsKey(on)))
-                .min(Comparator.comparing((Header backup) -> backup.stop().lsn())
-                        .thenComparing(Header::timeline)
-                        .thenComparing(Header::label));
+    /** Returns the stored WAL of a path between two positions, with one span for each timeline, the oldest first. */
+    public List<LogSpan> along(TimelinePath path, Lsn from, Lsn to) {
+        Map<TimelineId, LogSpan> stored = new HashMap<>();
+        path.legs().forEach(leg -> wal.extent(leg.timeline()).ifPresent(span -> stored.put(leg.timeline(), span)));
+        return from.isBefore(to) ? LogSpan.between(path.stored(stored, size), from, to, size) : List.of();
     }
 
     /** Returns the spans without a gap of a timeline, ascending. */
@@ -138,7 +129,7 @@ public final class Timelines {
     }
 
     /** Whether no WAL is missing on the path between a backup's redo position and another position. */
-    private boolean replays(Header backup, TimelinePath path, Lsn until) {
+    public boolean replays(Header backup, TimelinePath path, Lsn until) {
         return !WalReach.unbroken(path, backup, wal).isBefore(until);
     }
 

@@ -1,12 +1,20 @@
 package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -15,11 +23,6 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
-import io.tidemark.pipeline.restore.history.ParallelTimelines;
-import io.tidemark.pipeline.restore.history.SpanSearch;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,28 +35,31 @@ import reactor.core.publisher.Mono;
 
 /** Checks for each repository whether it can restore the cluster to now, and otherwise how far a restore gets.
  *
- * @param system of the server or of the data directory. If it is empty, the system with the newest backup is checked
+ * @param system of the server or of the data directory. If it is empty, the repository alone says which system is production
  */
 public record RecoveryProbe(
-        Mono<SystemIdentifier> system, List<CheckedRepository> repositories, ClusterSettings cluster, Clock clock)
+        Mono<LocalSystem> system, List<CheckedRepository> repositories, ClusterSettings cluster, Clock clock)
         implements Probe {
 
     @Override
     public void examine(ProbeReport report) {
-        SystemIdentifier known = Probe.known(system).orElse(null);
+        LocalSystem known = Probe.known(system).orElse(null);
         repositories.forEach(
                 checked -> checked.examine(report, (weighing, opened) -> examine(weighing, checked, opened, known)));
     }
 
     private void examine(
-            ProbeReport report, CheckedRepository checked, Repository opened, @Nullable SystemIdentifier known) {
+            ProbeReport report, CheckedRepository checked, Repository opened, @Nullable LocalSystem known) {
         RootInfo info = await(checked.inventory());
-        Span span = span(RestoreSource.of(opened), known);
-        TimelinesInUse inUse = info.systems().stream()
-                .filter(one -> span != null && one.system().equals(span.system()))
-                .findFirst()
-                .map(one -> SpanSearch.timelinesInUse(opened, one))
-                .orElse(TimelinesInUse.NO_CHOICE);
+        List<Inventory> systems = info.systems().stream()
+                .map(one -> one.through(opened.objects()))
+                .toList();
+        Production production = new SystemLives(opened.objects(), systems).production(known);
+        production.problem().ifPresent(problem -> report.warn(checked + ": " + problem, production.remedy()));
+        RecoveryReader reader =
+                production.among(systems).map(RecoveryReader::new).orElse(null);
+        RecoveryWindow span = reader == null ? null : confirmed(reader.window(), opened);
+        TimelinesInUse inUse = reader == null ? TimelinesInUse.NO_CHOICE : reader.inUse();
         if (inUse.isUndecided()) {
             TimelineId newest = inUse.newest().orElseThrow();
             report.fail(
@@ -72,21 +78,18 @@ public record RecoveryProbe(
     }
 
     /**
-     * Finds the range of moments that can be restored. If the listing shows a gap, it is read a second time: a listing that
+     * If the listing shows a gap, it is read a second time: a listing that
      * runs while segments are stored may show a new segment without an older one. Only a gap in both listings is real.
      */
-    private static @Nullable Span span(RestoreSource source, @Nullable SystemIdentifier known) {
-        Span first = SpanSearch.spanOf(source, known).orElse(null);
-        if (first == null || first.gaps() == 0) {
+    private static RecoveryWindow confirmed(RecoveryWindow first, Repository opened) {
+        if (first.gaps() == 0) {
             return first;
         }
-        return SpanSearch.spanOf(source, known)
-                .map(again ->
-                        again.missing().stream().anyMatch(first.missing()::contains) ? again : again.withoutGaps())
-                .orElse(null);
+        RecoveryWindow again = new RecoveryReader(new Inventory(opened, first.system())).window();
+        return again.missing().stream().anyMatch(first.missing()::contains) ? again : again.withoutGaps();
     }
 
-    private void judge(ProbeReport report, CheckedRepository checked, RootInfo info, @Nullable Span span) {
+    private void judge(ProbeReport report, CheckedRepository checked, RootInfo info, @Nullable RecoveryWindow span) {
         List<WalSegmentName> missing = span == null ? List.of() : span.missing();
         if (span == null || span.until() == null) {
             report.warn(
@@ -118,12 +121,14 @@ public record RecoveryProbe(
                         system.damage().blocks(segment) && system.segments().contains(segment));
     }
 
-    private Finding whole(String probe, CheckedRepository checked, Span span) {
+    private Finding whole(String probe, CheckedRepository checked, RecoveryWindow span) {
         Instant now = clock.instant();
         Duration age = Duration.between(Objects.requireNonNullElse(span.lastBackup(), now), now);
         Duration allowed = BackupAge.allowed(cluster, now);
-        String text = checked + " can restore any moment from " + at(span.from()) + " to " + at(span.until())
-                + "; the last backup ended " + WaitingWal.time(age.isNegative() ? Duration.ZERO : age) + " ago";
+        String text = checked + " can restore any moment from "
+                + at(RecoveryWindow.firstSecond(requireNonNull(span.from()), requireNonNull(span.until()))) + " to "
+                + at(span.until()) + "; the last backup ended "
+                + WaitingWal.time(age.isNegative() ? Duration.ZERO : age) + " ago";
         Finding finding = age.compareTo(allowed) <= 0
                 ? Finding.ok(probe, text)
                 : Finding.warning(

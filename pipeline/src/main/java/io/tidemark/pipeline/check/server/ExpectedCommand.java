@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.check.server;
 
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
+import io.tidemark.pipeline.host.ShellWord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ public record ExpectedCommand(
     /** Returns the command. In {@code postgresql.conf} each {@code '} in it must be doubled. */
     public String text() {
         return Stream.concat(Stream.of(launcher.toString(), "archive-push"), options.stream())
-                        .map(RestoreCommandLine::word)
+                        .map(ShellWord::inServerCommand)
                         .collect(Collectors.joining(" "))
                 + " %p";
     }

@@ -35,7 +35,7 @@ public record CheckedRepository(
             String name, Requirement requirement, RepositoryPlace place, KeyRoot root, Mono<Repository> opening) {
         Mono<RootInfo> inventory = Mono.usingWhen(
                 opening,
-                repository -> sequential(() -> RootInfo.of(repository)),
+                repository -> sequential(() -> RootInfo.withPacks(repository)),
                 repository -> Mono.fromRunnable(repository::close));
         return new CheckedRepository(name, requirement, place, root, opening, inventory.cache());
     }

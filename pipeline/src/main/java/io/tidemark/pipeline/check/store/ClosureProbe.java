@@ -27,7 +27,10 @@ public record ClosureProbe(CheckedRepository checked) implements Probe {
             RootInfo info = await(checked.inventory());
             for (Inventory system : info.systems()) {
                 remembered(weighing, system.damage().findings());
-                system.backups().forEach(backup -> ofBackup(weighing, repository, system, backup));
+                List<Backup> suspects = BackupClosure.suspects(repository, system);
+                system.backups().stream()
+                        .filter(backup -> backup.state() == State.UNREADABLE || suspects.contains(backup))
+                        .forEach(backup -> ofBackup(weighing, repository, system, backup));
                 system.timelines().forEach(timeline -> ofTimeline(weighing, system, timeline));
             }
             if (weighing.isEmpty()) {

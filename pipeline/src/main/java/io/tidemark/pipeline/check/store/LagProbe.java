@@ -1,19 +1,27 @@
 package io.tidemark.pipeline.check.store;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.event.Plural;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -31,6 +39,9 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
             return;
         }
 
+        // Repositories may keep an earlier system for different times.
+        Set<SystemIdentifier> earlier = earlierSystems(looks);
+        looks.replaceAll(look -> look.without(earlier));
         newestWal(looks).forEach((system, newest) -> looks.forEach(look -> wal(look, system, newest, report)));
         newestBackups(looks)
                 .forEach(
@@ -45,6 +56,25 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
         if (report.isEmpty()) {
             report.ok("all " + looks.size() + " repositories have the same newest WAL and backup");
         }
+    }
+
+    private static Set<SystemIdentifier> earlierSystems(List<Look> looks) {
+        Set<SystemIdentifier> systems = new HashSet<>();
+        looks.forEach(look -> look.info.systems().forEach(system -> systems.add(system.system())));
+        List<SystemLife> lives = new ArrayList<>();
+        for (Look look : systems.size() < 2 ? List.<Look>of() : looks) {
+            try (Repository opened = await(look.repository.opening())) {
+                lives.addAll(new SystemLives(
+                                opened.objects(),
+                                look.info.systems().stream()
+                                        .map(one -> one.through(opened.objects()))
+                                        .toList())
+                        .read());
+            }
+        }
+        Production production = Production.of(lives, null);
+        systems.removeIf(system -> production.current() == null || production.isInDoubt() || production.is(system));
+        return systems;
     }
 
     private void wal(Look look, SystemIdentifier system, WalSegmentName newest, ProbeReport report) {
@@ -93,6 +123,18 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
     }
 
     private record Look(CheckedRepository repository, RootInfo info) {
+        Look without(Set<SystemIdentifier> some) {
+            return new Look(
+                    repository,
+                    new RootInfo(
+                            info.cluster(),
+                            info.repository(),
+                            info.generation(),
+                            info.systems().stream()
+                                    .filter(system -> !some.contains(system.system()))
+                                    .toList()));
+        }
+
         Optional<Inventory> system(SystemIdentifier wanted) {
             return info.systems().stream()
                     .filter(system -> system.system().equals(wanted))

@@ -11,7 +11,6 @@ import io.tidemark.pipeline.extras.migration.MigrationResult;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +58,7 @@ public final class ConfigImportCommand implements Verb {
         Path file =
                 out == null ? USUAL : context.workingDirectory().resolve(out).normalize();
         String archivePush =
-                RestoreCommandLine.word(context.installation().launcher().toString()) + " archive-push";
+                ShellWord.inServerCommand(context.installation().launcher().toString()) + " archive-push";
         MigrationResult migrated = new Migration(file, context.options().cluster(), archivePush)
                 .of(files.stream().map(context.workingDirectory()::resolve).toList(), System.getenv());
         if (out != null) {

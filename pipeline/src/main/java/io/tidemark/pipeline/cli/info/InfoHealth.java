@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.BackupAge;
@@ -14,14 +15,12 @@ import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -61,12 +60,15 @@ final class InfoHealth {
                 continue;
             }
             contents.info().systems().forEach(system -> judgeObjects(where, system));
-            contents.recoverable().values().forEach(moments -> judgeTimelines(where, moments));
+            contents.production().warning().ifPresent(warning -> add(Verdict.WARN, warning));
             judgeWindow(where, contents);
             Rehearsal rehearsal = contents.rehearsals().last();
             warnIf(rehearsal != null && !rehearsal.passed(), where + "failed its last rehearsal");
             warnIf(!lags.apply(answer).isEmpty(), where + "lags behind another one");
-            needsDetails |= contents.info().systems().size() != 1;
+            needsDetails |= contents.info().systems().stream()
+                            .filter(system -> !system.isEmpty())
+                            .count()
+                    != 1;
         }
     }
 
@@ -125,27 +127,32 @@ final class InfoHealth {
         needsDetails |= !moments.timelines().abandoned().isEmpty();
     }
 
-    /** Judges the system with the newest backup, as {@code check} does without a server. Others are from before a major upgrade. */
+    /** Judges production. The backups of other systems do not protect it. */
     private void judgeWindow(String where, Contents contents) {
-        Recoverable moments = contents.recoverable().values().stream()
-                .filter(one -> one.from() != null && one.until() != null)
-                .max(Comparator.comparing(InfoHealth::lastBackup))
+        Recoverable moments = contents.production()
+                .among(contents.info().systems())
+                .map(system -> contents.recoverable().get(system.system()))
                 .orElse(null);
-        if (moments == null) {
-            boolean isKnown = contents.recoverable().values().stream()
-                    .allMatch(one -> one.problem().isEmpty() && !one.timelines().isUndecided());
-            warnIf(isKnown, where + "has no backup to restore from: run `tidemark backup`");
+        if (moments != null) {
+            judgeTimelines(where, moments);
+        }
+        if (moments == null || moments.until() == null) {
+            warnIf(
+                    moments == null
+                            || moments.problem().isEmpty()
+                                    && !moments.timelines().isUndecided(),
+                    where + "has no backup to restore from: run `tidemark backup`");
             return;
         }
         if (furthest == null || requireNonNull(moments.until()).isAfter(requireNonNull(furthest.until()))) {
             furthest = moments;
         }
-        Span span = requireNonNull(moments.span());
+        RecoveryWindow span = requireNonNull(moments.span());
         if (span.gaps() > 0) {
             add(Verdict.FAIL, where + "cannot restore its newest WAL: run `tidemark backup` now");
             return;
         }
-        Duration walAge = Duration.between(requireNonNull(span.until()), now);
+        Duration walAge = Duration.between(requireNonNull(span.archived()), now);
         if (walAge.compareTo(ArchiverProbe.LATELY) > 0) {
             note(
                     Verdict.WARN,

@@ -35,7 +35,7 @@ final class InfoOverview {
                 > 1;
         for (Answer<Contents> answer : answers) {
             Contents contents = requireNonNull(answer.result());
-            Inventory system = contents.info().systems().get(0);
+            Inventory system = production(contents);
             lines.add("");
             lines.add("repository \"" + answer.repository().name() + "\"  " + Printable.of(answer.location()));
             if (windowsDiffer) {
@@ -56,7 +56,12 @@ final class InfoOverview {
     }
 
     private static Recoverable moments(Answer<Contents> answer) {
-        return requireNonNull(answer.result()).recoverable().values().iterator().next();
+        Contents contents = requireNonNull(answer.result());
+        return requireNonNull(contents.recoverable().get(production(contents).system()));
+    }
+
+    private static Inventory production(Contents contents) {
+        return contents.production().among(contents.info().systems()).orElseThrow();
     }
 
     private static String size(Inventory system, LiveBytes.@Nullable Total packs) {

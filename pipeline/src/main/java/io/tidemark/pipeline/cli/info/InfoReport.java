@@ -14,6 +14,8 @@ import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.AuditReport;
@@ -24,9 +26,9 @@ import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON of {@code info} for one repository, with the same facts as the text. */
@@ -45,7 +47,8 @@ record InfoReport(
             List<OfSystem> systems,
             List<String> lags,
             @Nullable Rehearsal lastRehearsal,
-            @Nullable Rehearsal lastPassedRehearsal) {}
+            @Nullable Rehearsal lastPassedRehearsal,
+            @Json.IfPresent @Nullable String productionProblem) {}
 
     static InfoReport of(Answer<Contents> answer, List<String> lags) {
         RuntimeException failure = answer.failure();
@@ -70,12 +73,17 @@ record InfoReport(
                                         .toList(),
                                 lags,
                                 contents.rehearsals().last(),
-                                contents.rehearsals().lastPassed()));
+                                contents.rehearsals().lastPassed(),
+                                contents.production().problem().orElse(null)));
     }
 
     /** @param notKnown what could not be found out about pg_tde's keys; null if they are not used */
     record OfSystem(
             SystemIdentifier system,
+            boolean production,
+            @Nullable Integer postgres,
+            @Nullable Instant usedFrom,
+            @Nullable Instant usedUntil,
             @Json.IfPresent @Nullable Integer segmentSize,
             List<OfTimeline> timelines,
             List<OfBackup> backups,
@@ -92,8 +100,15 @@ record InfoReport(
                     .filter(one -> one.system().equals(system.system()))
                     .findFirst()
                     .orElse(null);
+            Optional<SystemLife> life = contents.production().life(system.system());
             return new OfSystem(
                     system.system(),
+                    contents.production().is(system.system()),
+                    life.map(SystemLife::postgres)
+                            .filter(version -> version > 0)
+                            .orElse(null),
+                    life.map(SystemLife::stored).map(SystemLife.Stored::from).orElse(null),
+                    life.map(SystemLife::stored).map(SystemLife.Stored::until).orElse(null),
                     size == null ? null : size.bytes(),
                     system.timelines().stream()
                             .map(one -> OfTimeline.of(one, keys))

@@ -16,6 +16,8 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.RivalWal;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -26,7 +28,6 @@ import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -66,7 +67,12 @@ final class InfoText {
         if (look.result() == null) {
             return lags;
         }
+        Production production = look.result().production();
         newest.forEach((system, last) -> {
+            // Repositories may keep an earlier system for different times.
+            if (!production.is(system) && production.current() != null) {
+                return;
+            }
             Inventory here = systems(look).stream()
                     .filter(candidate -> candidate.system().equals(system))
                     .findFirst()
@@ -110,7 +116,7 @@ final class InfoText {
                 lines.add("  nothing is archived or backed up yet");
             }
             info.systems().forEach(system -> {
-                add(lines, system);
+                add(lines, system, contents.production());
                 add(lines, contents.packs().get(system.system()));
                 add(lines, system.damage());
                 add(lines, contents.recoverable().get(system.system()));
@@ -137,12 +143,14 @@ final class InfoText {
                 + " ago) on " + one.host() + ", " + one.verdict());
     }
 
-    private static void add(List<String> lines, Inventory system) {
-        lines.add("  system      " + system.system()
-                + (system.segmentSize() == null
-                        ? ""
-                        : ", WAL segments of "
-                                + Amounts.size(system.segmentSize().bytes())));
+    private static void add(List<String> lines, Inventory system, Production production) {
+        lines.add("  system      " + production.describe(system.system())
+                + (production.systems().size() > 1 && production.is(system.system()) && !production.isInDoubt()
+                        ? " in use"
+                        : ""));
+        if (system.segmentSize() != null) {
+            lines.add("    segments  of " + Amounts.size(system.segmentSize().bytes()));
+        }
         system.timelines().forEach(timeline -> add(lines, timeline));
         if (system.backups().isEmpty()) {
             lines.add("    backup    none");

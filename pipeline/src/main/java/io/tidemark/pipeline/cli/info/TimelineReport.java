@@ -30,7 +30,7 @@ record TimelineReport(
                         ? null
                         : new Read(
                                 map.at(),
-                                map.unbrokenSince().orElse(null),
+                                map.newest().map(RecoveryMap.Span::from).orElse(null),
                                 map.newest().map(RecoveryMap.Span::until).orElse(null),
                                 map.lastCommit().orElse(null),
                                 map.lanes().stream()
@@ -38,7 +38,8 @@ record TimelineReport(
                                         .toList(),
                                 map.doubts(),
                                 map.damage(),
-                                map.rehearsals().last()));
+                                map.rehearsals().last(),
+                                map.production().problem().orElse(null)));
     }
 
     record Read(
@@ -49,7 +50,8 @@ record TimelineReport(
             List<Timeline> timelines,
             List<String> doubts,
             List<String> damage,
-            @Nullable Rehearsal lastRehearsal) {}
+            @Nullable Rehearsal lastRehearsal,
+            @Json.IfPresent @Nullable String productionProblem) {}
 
     record Timeline(
             SystemIdentifier system,

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.cli.info;
 
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
@@ -41,6 +42,7 @@ final class TimelineText {
         }
         RestoreLines commands = new RestoreLines(repository.command(), map);
         lines.addAll(answer(map));
+        map.production().warning().ifPresent(warning -> lines.add("  WARNING          " + warning));
         map.lastCommit()
                 .ifPresent(commit -> lines.add("  last commit      " + TIME.format(commit) + ", "
                         + Amounts.time(Duration.between(commit, map.at()).abs()) + " ago"));
@@ -73,14 +75,15 @@ final class TimelineText {
                             : "  can be restored  NOTHING on the newest timeline: run 'tidemark backup'");
         }
         return List.of("  can be restored  every moment from "
-                + TIME.format(map.unbrokenSince().orElse(newest.get().from())) + " to "
+                + TIME.format(RecoveryWindow.firstSecond(
+                        newest.get().from(), newest.get().until())) + " to "
                 + TIME.format(newest.get().until()));
     }
 
     private static String title(RecoveryMap map, Lane lane) {
         Fork fork = lane.fork();
         return "timeline " + lane.timeline().number()
-                + (map.hasManySystems() ? " of system " + lane.system() : "")
+                + (map.hasManySystems() ? " of system " + map.production().describe(lane.system()) : "")
                 + (map.isAbandoned(lane) ? " (abandoned)" : "")
                 + (fork == null
                         ? ""

@@ -50,7 +50,7 @@ public final class InitCommand implements Verb {
     @Option(
             names = "--new-system",
             description =
-                    "Accept the data directory's system identifier in repositories that hold only other ones, as after pg_upgrade.")
+                    "Accept the data directory's system as production, after pg_upgrade or its rollback.")
     boolean newSystem;
 
     @Option(

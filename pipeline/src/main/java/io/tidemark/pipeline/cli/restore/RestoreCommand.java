@@ -140,8 +140,8 @@ public final class RestoreCommand implements Verb {
                             request,
                             statement,
                             yes ? CandidateQuestion.listing(context) : CandidateQuestion.asking(context));
-            RestorePlan plan =
-                    operation.plan(point == null ? following(context, operation, request) : point.target(request));
+            RestorePlan plan = operation.plan(
+                    point == null ? following(context, operation, request) : RestoreOperation.before(point, request));
             // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
             if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
                 plan.draft().stop().requireValidDatabases();

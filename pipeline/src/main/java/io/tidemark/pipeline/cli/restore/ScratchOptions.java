@@ -118,7 +118,7 @@ final class ScratchOptions {
                     .lines(ZoneId.systemDefault())
                     .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
         }
-        return new Aim(point.target(request), point);
+        return new Aim(RestoreOperation.before(point, request), point);
     }
 
     /** Returns the configured rules with these options over them. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;
@@ -10,7 +11,6 @@ import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RowChange;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.TableRows;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -13,7 +14,6 @@ import io.tidemark.pipeline.inspect.find.LogSearch;
 import io.tidemark.pipeline.inspect.find.TableChange;
 import io.tidemark.pipeline.inspect.find.WrittenTransaction;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RowChange;
 import java.io.PrintStream;
 import java.time.Instant;

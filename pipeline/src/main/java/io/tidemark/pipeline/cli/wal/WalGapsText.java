@@ -2,12 +2,12 @@ package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.gaps.GapReport;
 import io.tidemark.pipeline.inspect.gaps.WalGap;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -3,16 +3,12 @@ package io.tidemark.pipeline.daemon.metrics;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.RepeatedLook;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
-import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
-import io.tidemark.pipeline.restore.history.SpanSearch;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -21,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -44,13 +41,10 @@ final class ClusterWatch {
     /** One repository, with the questions about it. */
     private record Watched(
             Place place,
-            @Nullable Survey<Span> span,
-            @Nullable Survey<Long> free,
-            @Nullable Survey<Rehearsals> rehearsals) {
+            @Nullable Survey<RepeatedLook.Outlook> outlook,
+            @Nullable Survey<Long> free) {
         List<Survey<?>> surveys() {
-            return Stream.<Survey<?>>of(span, free, rehearsals)
-                    .filter(Objects::nonNull)
-                    .toList();
+            return Stream.<Survey<?>>of(outlook, free).filter(Objects::nonNull).toList();
         }
     }
 
@@ -70,13 +64,7 @@ final class ClusterWatch {
                                 .subscribeOn(files),
                         OFTEN,
                         clock);
-        Mono<SystemIdentifier> system = data == null
-                ? Mono.empty()
-                : Mono.fromCallable(() ->
-                                new SystemIdentifier(ClusterIdentity.read(data).systemIdentifier()))
-                        // If there is no server on this host, the repositories are still reported.
-                        .onErrorComplete(IOException.class)
-                        .subscribeOn(files);
+
         for (Place place : cluster.places()) {
             Path root = place.directory();
             repositories.add(new Watched(
@@ -84,7 +72,7 @@ final class ClusterWatch {
                     range == Range.THIS_HOST
                             ? null
                             : new Survey<>(
-                                    span(place.repository(), system).subscribeOn(files),
+                                    outlook(place.repository()).subscribeOn(files),
                                     root == null ? IN_A_BUCKET : NOW_AND_THEN,
                                     clock),
                     root == null
@@ -94,31 +82,19 @@ final class ClusterWatch {
                                                     Files.getFileStore(root).getUsableSpace())
                                             .subscribeOn(files),
                                     OFTEN,
-                                    clock),
-                    range == Range.THIS_HOST
-                            ? null
-                            : new Survey<>(
-                                    rehearsals(place.repository()).subscribeOn(files),
-                                    root == null ? IN_A_BUCKET : NOW_AND_THEN,
                                     clock)));
         }
     }
 
-    private Mono<Rehearsals> rehearsals(ConfiguredRepository configured) {
+    private Mono<RepeatedLook.Outlook> outlook(ConfiguredRepository configured) {
+        RepositoryWatch watch = new RepositoryWatch(
+                cluster.dataDirectory(),
+                () -> counts.of(configured.name()).counted().files(),
+                clock);
         return Mono.usingWhen(
                 configured.opening(),
-                repository -> sequential(() -> Rehearsals.ifAllowed(repository.objects(), clock.instant())),
+                repository -> sequential(() -> watch.look(repository)),
                 repository -> Mono.fromRunnable(repository::close));
-    }
-
-    private static Mono<Span> span(ConfiguredRepository configured, Mono<SystemIdentifier> system) {
-        return system.singleOptional()
-                .flatMap(known -> Mono.usingWhen(
-                        configured.opening(),
-                        repository ->
-                                sequential(() -> SpanSearch.spanOf(RestoreSource.of(repository), known.orElse(null))
-                                        .orElse(null)),
-                        repository -> Mono.fromRunnable(repository::close)));
     }
 
     String name() {
@@ -148,9 +124,9 @@ final class ClusterWatch {
         Survey.Answer<WalDirectory> found = directory == null
                 ? new Survey.Answer<>(null, null, "no data directory is configured")
                 : directory.last();
-        List<Span> spans = repositories.stream()
-                .map(watched -> span(watched).answer())
-                .filter(Objects::nonNull)
+        List<RecoveryWindow> spans = repositories.stream()
+                .flatMap(watched ->
+                        Optional.ofNullable(last(watched).answer()).map(RepeatedLook.Outlook::window).stream())
                 .toList();
         return new Standing.Cluster(
                 cluster.name(),
@@ -166,18 +142,19 @@ final class ClusterWatch {
                 counts.receiver());
     }
 
-    private static Survey.Answer<Span> span(Watched watched) {
-        return watched.span() == null
+    private static Survey.Answer<RepeatedLook.Outlook> last(Watched watched) {
+        return watched.outlook() == null
                 ? new Survey.Answer<>(null, null, null)
-                : watched.span().last();
+                : watched.outlook().last();
     }
 
-    private Standing.Repository standing(Watched watched, @Nullable WalDirectory wal, List<Span> spans) {
+    private Standing.Repository standing(Watched watched, @Nullable WalDirectory wal, List<RecoveryWindow> spans) {
         ConfiguredRepository repository = watched.place().repository();
         RepositoryFigures.Counted counted = counts.of(repository.name()).counted();
-        Survey.Answer<Span> survey = span(watched);
+        Survey.Answer<RepeatedLook.Outlook> survey = last(watched);
         Long free = watched.free() == null ? null : watched.free().last().answer();
-        Span span = survey.answer();
+        RepeatedLook.Outlook outlook = survey.answer();
+        RecoveryWindow span = outlook == null ? null : outlook.window();
         return new Standing.Repository(
                 repository.name(),
                 repository.requirement(),
@@ -192,22 +169,22 @@ final class ClusterWatch {
                 span == null ? null : notBehind(span, wal),
                 span == null ? 0 : Lag.of(span, spans),
                 free == null ? -1 : free,
-                watched.rehearsals() == null
-                        ? null
-                        : watched.rehearsals().last().answer());
+                outlook == null ? null : outlook.rehearsals(),
+                outlook == null ? Production.NONE : outlook.production(),
+                outlook == null ? null : outlook.doubt());
     }
 
     /**
-     * Corrects the latest moment that can be restored. A segment that was archived late was written earlier. Everything that
+     * Corrects the time up to which the archive is complete. A segment that was archived late was written earlier. Everything that
      * still waits in pg_wal is newer than the stored WAL.
      */
-    private static Span notBehind(Span span, @Nullable WalDirectory wal) {
-        Instant until = span.until();
+    private static RecoveryWindow notBehind(RecoveryWindow span, @Nullable WalDirectory wal) {
+        Instant until = span.archived();
         Instant oldest = wal == null ? null : wal.waiting().oldest();
         Instant last = span.lastBackup();
         if (until == null || oldest == null || !oldest.isBefore(until)) {
             return span;
         }
-        return span.until(last != null && oldest.isBefore(last) ? last : oldest);
+        return span.archived(last != null && oldest.isBefore(last) ? last : oldest);
     }
 }

@@ -109,7 +109,17 @@ enum Figure {
             "repository"),
     RECOVERABLE_UNTIL(
             "tidemark_recoverable_until_timestamp_seconds",
-            "the latest moment that can be restored",
+            "the end of the recovery window: its last commit, restore point or backup",
+            "cluster",
+            "repository"),
+    ARCHIVED_UNTIL(
+            "tidemark_wal_complete_until_timestamp_seconds",
+            "when the last WAL segment of the recovery window ended",
+            "cluster",
+            "repository"),
+    IN_DOUBT(
+            "tidemark_production_uncertain",
+            "1 if a restore would ask which system or timeline is production",
             "cluster",
             "repository"),
     GAPS(

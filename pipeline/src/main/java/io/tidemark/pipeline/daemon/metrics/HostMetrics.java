@@ -166,7 +166,8 @@ public final class HostMetrics implements StatusReport {
 
     /** Returns a page for people with the state of all clusters and what can be recovered. Never blocks. */
     String page() {
-        return RecoveryPage.live(new StandingSection(now())::write, maps.look());
+        Standing standing = now();
+        return RecoveryPage.live(new StandingSection(standing)::write, maps.look(standing));
     }
 
     /** Starts all questions that are due. Never blocks. */

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import java.util.List;
 import java.util.Objects;
 
@@ -11,11 +11,11 @@ final class Lag {
     private Lag() {}
 
     /** Returns the number of segments. 0 if the repository has the newest segment, or the size of segments is not known. */
-    static long of(Span here, List<Span> all) {
-        List<Span> same =
+    static long of(RecoveryWindow here, List<RecoveryWindow> all) {
+        List<RecoveryWindow> same =
                 all.stream().filter(span -> span.system().equals(here.system())).toList();
         WalSegmentSize size = same.stream()
-                .map(Span::segmentSize)
+                .map(RecoveryWindow::segmentSize)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -26,7 +26,7 @@ final class Lag {
         return (newest - end(here, size)) / size.bytes();
     }
 
-    private static long end(Span span, WalSegmentSize size) {
+    private static long end(RecoveryWindow span, WalSegmentSize size) {
         WalSegmentName newest = span.newestWal();
         return newest == null || !newest.fits(size) ? 0 : newest.end(size).value();
     }

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import static io.tidemark.pipeline.control.Await.sequential;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -31,14 +33,32 @@ final class MapWatch {
     private final List<Watched> repositories = new ArrayList<>();
 
     private record Watched(String cluster, String repository, String command, Survey<RecoveryMap> survey) {
-        RepositoryMap last() {
+        /** The page shows the standing too, so both get the same recovery window. Only the map knows of damaged records. */
+        private RecoveryMap current(RecoveryMap map, Standing standing) {
+            boolean knowsMore = map.damage().isEmpty()
+                    && map.ownLanes()
+                            .flatMap(lane -> lane.gaps().stream())
+                            .anyMatch(gap -> gap.cause() == RecoveryMap.Cause.DAMAGED);
+            return standing.clusters().stream()
+                    .filter(one -> one.name().equals(cluster))
+                    .flatMap(one -> one.repositories().stream())
+                    .filter(one -> one.name().equals(repository)
+                            && one.rehearsals() != null
+                            && one.problem() == null
+                            && !knowsMore)
+                    .findFirst()
+                    .map(one -> map.with(one.production(), one.span(), requireNonNull(one.rehearsals())))
+                    .orElse(map);
+        }
+
+        RepositoryMap last(Standing standing) {
             Survey.Answer<RecoveryMap> last = survey.last();
             boolean isFirst = last.answer() == null && last.problem() == null;
             return new RepositoryMap(
                     cluster,
                     repository,
                     command,
-                    last.answer(),
+                    last.answer() == null ? null : current(last.answer(), standing),
                     isFirst
                             ? "The repository is being read for the first time. This page will show it soon."
                             : last.problem());
@@ -54,7 +74,7 @@ final class MapWatch {
                 Mono<RecoveryMap> map = Mono.usingWhen(
                                 repository.opening(),
                                 opened -> sequential(() -> RecoveryMapReader.recent(clock, SEGMENTS)
-                                        .of(opened)),
+                                        .of(opened, LocalSystem.in(cluster.dataDirectory()))),
                                 opened -> Mono.fromRunnable(opened::close))
                         .subscribeOn(files);
                 repositories.add(new Watched(
@@ -67,9 +87,9 @@ final class MapWatch {
     }
 
     /** Returns what is known now. If that is old, the repositories are read for the next call. Never blocks. */
-    List<RepositoryMap> look() {
+    List<RepositoryMap> look(Standing standing) {
         repositories.forEach(watched -> watched.survey().askIfDue());
-        return repositories.stream().map(Watched::last).toList();
+        return repositories.stream().map(watched -> watched.last(standing)).toList();
     }
 
     void stop() {

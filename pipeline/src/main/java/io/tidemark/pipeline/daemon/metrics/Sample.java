@@ -159,6 +159,8 @@ record Sample(Figure figure, List<String> labels, double value) {
             samples.add(Figure.LAST_BACKUP, span.lastBackup(), cluster, name);
             samples.add(Figure.RECOVERABLE_FROM, span.from(), cluster, name);
             samples.add(Figure.RECOVERABLE_UNTIL, span.until(), cluster, name);
+            samples.add(Figure.ARCHIVED_UNTIL, span.archived(), cluster, name);
+            samples.add(Figure.IN_DOUBT, repository.doubt() == null ? 0 : 1, cluster, name);
             samples.add(Figure.GAPS, span.gaps(), cluster, name);
             samples.add(Figure.DAMAGED, span.damagedObjects(), cluster, name);
             samples.add(Figure.BEHIND, repository.behind(), cluster, name);

@@ -1,11 +1,12 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -100,6 +101,7 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param span what can be restored from it; null if there is nothing, or its content was never examined
      * @param behind how many newer segments another repository has
      * @param freeBytes on the file system of a directory; -1 for a bucket, or if it is not known
+     * @param doubt why a restore of the latest state would ask a person to choose; null if it would not
      */
     public record Repository(
             String name,
@@ -112,10 +114,12 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable Fault lastError,
             @Nullable Instant surveyed,
             @Nullable String problem,
-            @Nullable Span span,
+            @Nullable RecoveryWindow span,
             long behind,
             long freeBytes,
-            @Nullable Rehearsals rehearsals) {
+            @Nullable Rehearsals rehearsals,
+            Production production,
+            @Nullable String doubt) {
         public Repository {
             errors = Map.copyOf(errors);
         }

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -117,10 +117,11 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             @Nullable Long freeBytes,
             @Nullable Instant surveyed,
             @Nullable String problem,
-            @Nullable Rehearsal lastRehearsal) {
+            @Nullable Rehearsal lastRehearsal,
+            @Nullable String productionProblem) {
         static OfRepository of(Standing.Repository one) {
             Standing.Fault error = one.lastError();
-            Span span = one.span();
+            RecoveryWindow span = one.span();
             return new OfRepository(
                     one.name(),
                     one.requirement() == Requirement.REQUIRED,
@@ -132,17 +133,18 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     part(error, Standing.Fault::message),
                     part(error, Standing.Fault::kind),
                     part(error, Standing.Fault::at),
-                    part(span, Span::backups),
-                    part(span, Span::lastBackup),
-                    part(span, Span::from),
-                    part(span, Span::until),
-                    part(span, Span::gaps),
-                    part(span, Span::damagedObjects),
+                    part(span, RecoveryWindow::backups),
+                    part(span, RecoveryWindow::lastBackup),
+                    part(span, RecoveryWindow::from),
+                    part(span, RecoveryWindow::until),
+                    part(span, RecoveryWindow::gaps),
+                    part(span, RecoveryWindow::damagedObjects),
                     part(span, known -> one.behind()),
                     one.freeBytes() < 0 ? null : one.freeBytes(),
                     one.surveyed(),
                     one.problem(),
-                    part(one.rehearsals(), Rehearsals::last));
+                    part(one.rehearsals(), Rehearsals::last),
+                    one.production().problem().orElse(one.doubt()));
         }
     }
 

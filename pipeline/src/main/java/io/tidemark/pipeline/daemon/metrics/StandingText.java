@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +164,11 @@ final class StandingText {
         }
         if (repository.surveyed() != null) {
             add(repository.span(), allowedBackupAge);
+            repository
+                    .production()
+                    .warning()
+                    .or(() -> Optional.ofNullable(repository.doubt()))
+                    .ifPresent(warning -> facts.add(new Fact(Of.REPOSITORY, "production", warning, Tone.PROBLEM)));
         }
         Rehearsal rehearsal =
                 repository.rehearsals() == null ? null : repository.rehearsals().last();
@@ -186,7 +194,7 @@ final class StandingText {
         }
     }
 
-    private void add(@Nullable Span span, Duration allowedAge) {
+    private void add(@Nullable RecoveryWindow span, Duration allowedAge) {
         if (span != null && span.damagedObjects() > 0) {
             facts.add(new Fact(
                     Of.REPOSITORY,
@@ -211,7 +219,11 @@ final class StandingText {
                 span.backups() + ", the last one ended at " + at(last)
                         + (tooOld ? ": it should be at most " + WaitingWal.time(allowedAge) + " old" : ""),
                 tooOld ? Tone.PROBLEM : Tone.PLAIN));
-        more("restore", "to any point in time from " + at(span.from()) + " to " + at(span.until()));
+        more(
+                "restore",
+                "to any point in time from "
+                        + at(RecoveryWindow.firstSecond(requireNonNull(span.from()), requireNonNull(span.until())))
+                        + " to " + at(span.until()));
         if (span.gaps() > 0) {
             more("gaps", "WAL after that is missing, although newer WAL is stored: run 'tidemark backup' now");
         }

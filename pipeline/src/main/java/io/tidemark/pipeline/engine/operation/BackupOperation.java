@@ -2,7 +2,6 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -25,7 +24,6 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SmallDocuments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.log.IndexKeeper;
 import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.config.BackupDefaults;
@@ -65,10 +63,7 @@ public final class BackupOperation {
     /** Identifier of a backup that is only planned, and so needs no lock. */
     private static final String UNCLAIMED = "";
 
-    /** How many directories of WAL, of 4 GiB each, one backup adds to the index of the log at most. */
-    private static final int MOST_INDEXED = 64;
-
-    private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
 
     private final CommandContext context;
     private final ClusterSettings cluster;
@@ -264,17 +259,14 @@ public final class BackupOperation {
 
     private Finished finished(BackupResult result) {
         markPublished(result);
-        List<Expired> expiry = expire(result);
+        List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
+        List<Expired> expiry = expire(result, books);
         List<LockReport> locks = opened.stream()
                 .map(repository -> LockExtension.run(repository, context.clock()))
                 .toList();
-        // The new WAL goes into the index that answers questions about it. If this fails or takes too long, the next
-        // backup does it.
-        awaitDone(Flux.fromIterable(opened)
-                .transform(inTurn(repository -> sequential(() -> IndexKeeper.update(repository, MOST_INDEXED)), 1))
-                .then()
-                .timeout(INDEX_PATIENCE, context.cpu())
-                .onErrorComplete());
+        books.stream()
+                .filter(one -> result.repositories().contains(one.repository().name()))
+                .forEach(one -> one.updateIndex(context));
         return new Finished(result, expiry, locks);
     }
 
@@ -282,15 +274,16 @@ public final class BackupOperation {
      * Applies the retention policy. Never fails, since the backup is already stored. After a damaged backup nothing is removed:
      * the one before may be the last good one.
      */
-    private List<Expired> expire(BackupResult result) {
+    private List<Expired> expire(BackupResult result, List<Bookkeeping> books) {
         ExpireOperation expire = new ExpireOperation(context, cluster);
         boolean sound =
                 result.footer().badBlocks() == 0 && result.encryption().faults().isEmpty();
         List<Expired> expiry = new ArrayList<>();
-        for (Repository repository : opened) {
+        for (Bookkeeping one : books) {
+            Repository repository = one.repository();
             if (sound && expire.isSet(repository.name())) {
                 try {
-                    expiry.add(new Expired(repository.name(), expire.run(repository, RunMode.APPLY), null));
+                    expiry.add(new Expired(repository.name(), expire.run(one, RunMode.APPLY), null));
                 } catch (RuntimeException why) {
                     expiry.add(new Expired(repository.name(), null, why));
                 }
@@ -314,7 +307,7 @@ public final class BackupOperation {
                                         "published",
                                         line,
                                         context.clock().instant())
-                                .timeout(INDEX_PATIENCE, context.cpu())
+                                .timeout(MARK_PATIENCE, context.cpu())
                                 .onErrorComplete(),
                         opened.size())));
     }

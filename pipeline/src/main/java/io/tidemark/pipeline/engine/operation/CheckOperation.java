@@ -3,6 +3,7 @@ package io.tidemark.pipeline.engine.operation;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.ClusterState;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
@@ -106,7 +107,7 @@ public final class CheckOperation {
         }
         run.add("daemon", daemon);
         addServer(run, state, archiveCommand, keyServices);
-        addRepositories(run, state.system().cache(), repositories);
+        addRepositories(run, state.local().cache(), repositories);
         if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
             run.add(
                     SynchronousProbe.NAME,
@@ -173,10 +174,11 @@ public final class CheckOperation {
         }
     }
 
-    private void addRepositories(CheckRun run, Mono<SystemIdentifier> system, List<CheckedRepository> repositories) {
+    private void addRepositories(CheckRun run, Mono<LocalSystem> local, List<CheckedRepository> repositories) {
+        Mono<SystemIdentifier> system = local.map(LocalSystem::system);
         run.add("keyset", new KeysetProbe(cluster, context.keysets(cluster), repositories));
         run.add("system", new AdmissionProbe(system, repositories));
-        run.add("restore", new RecoveryProbe(system, repositories, cluster, context.clock()));
+        run.add("restore", new RecoveryProbe(local, repositories, cluster, context.clock()));
         for (CheckedRepository repository : repositories) {
             run.add(
                     "store",

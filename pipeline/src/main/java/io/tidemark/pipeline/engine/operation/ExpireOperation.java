@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
@@ -45,12 +46,26 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     public void run(List<RepositorySettings> repositories, RunMode mode, Consumer<ExpiryReport> reports) {
-        each(repositories, repository -> reports.accept(run(repository, mode)));
+        each(repositories, repository -> {
+            Bookkeeping books = new Bookkeeping(repository);
+            reports.accept(run(books, mode));
+            // The identity that takes backups may not be allowed to write the index.
+            if (!mode.isDryRun()) {
+                books.updateIndex(context);
+            }
+        });
     }
 
     /** Applies the policy to a repository that is open. */
-    public ExpiryReport run(Repository repository, RunMode mode) {
-        ExpiryReport report = Expiry.run(repository, policy(repository.name()), writer(context), mode);
+    ExpiryReport run(Bookkeeping books, RunMode mode) {
+        Repository repository = books.repository();
+        ExpiryReport report = Expiry.run(
+                repository,
+                books::info,
+                LocalSystem.in(cluster.dataDirectory()),
+                policy(repository.name()),
+                writer(context),
+                mode);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
         }

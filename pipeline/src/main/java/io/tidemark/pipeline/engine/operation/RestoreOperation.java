@@ -4,6 +4,12 @@ import static io.tidemark.pipeline.control.Await.await;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -12,6 +18,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.before.Candidates;
@@ -24,17 +31,20 @@ import io.tidemark.pipeline.keys.TdeProviders;
 import io.tidemark.pipeline.restore.Restore;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.branch.BranchUndecided;
 import io.tidemark.pipeline.restore.files.RangeReading;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.plan.SystemChoice;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
+import io.tidemark.sinks.StoreException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -47,6 +57,7 @@ public final class RestoreOperation implements AutoCloseable {
     private final List<Repository> opened = new CopyOnWriteArrayList<>();
     private final Restore restore;
     private @Nullable List<Restore.Offer> offers;
+    private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
 
     /**
      * @param repositories to ask; empty for all
@@ -100,7 +111,51 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** Returns how the request can be met. Writes nothing. */
     public RestorePlan plan(RestoreRequest request) {
-        return restore.plan(request, offers());
+        return restore.plan(request, offers(), systemChoice());
+    }
+
+    /** Makes the data directory count as production in later plans, even if no repository knows it. */
+    public void trustDataDirectory() {
+        stranger = SystemChoice.Stranger.PRODUCTION;
+    }
+
+    /** Today's data directory says nothing about an earlier state of a bucket. */
+    private SystemChoice systemChoice() {
+        return new SystemChoice(context.asOf().isPresent() ? null : LocalSystem.in(cluster.dataDirectory()), stranger);
+    }
+
+    /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */
+    public static RestoreRequest before(TurningPoint point, RestoreRequest asked) {
+        return asked.endingBefore(point.position())
+                .withSystem(point.system())
+                .withTimeline(asked.timeline() == null ? point.along() : asked.timeline());
+    }
+
+    /** Returns the systems in which a statement is searched: production, and then those before it. */
+    private List<SystemIdentifier> searchedSystems(RestoreRequest request) {
+        if (request.system() != null) {
+            return List.of(request.system());
+        }
+        List<SystemLives> all = new ArrayList<>();
+        for (Restore.Offer offer : offers()) {
+            try {
+                SystemChoice.Listed listed = SystemChoice.Listed.of(await(offer.opening()));
+                for (Restorable system : listed.systems()) {
+                    if (request.backup() != null
+                            && system.inventory().manifests().containsKey(request.backup())) {
+                        return List.of(system.system());
+                    }
+                }
+                all.add(listed.lives());
+            } catch (StoreException | TidemarkException away) {
+                // The search reports this, or refuses to go on without this repository.
+            }
+        }
+        Production production = systemChoice().production(all, (repository, away) -> {});
+        production.requireRestorable();
+        return Stream.concat(Stream.ofNullable(production.current()), production.predecessors().stream())
+                .map(SystemLife::system)
+                .toList();
     }
 
     /** @param anew gets each new plan if a repository fails and another one takes over */
@@ -144,6 +199,9 @@ public final class RestoreOperation implements AutoCloseable {
                 .sorted(Comparator.comparing(settings -> settings.requirement() != Requirement.REQUIRED))
                 .toList();
         boolean hasRequired = sorted.get(0).requirement() == Requirement.REQUIRED;
+        List<SystemIdentifier> systems = searchedSystems(request);
+        TurningPointSearch.Along along = new TurningPointSearch.Along(
+                request.timeline(), request.timeline() != null || request.follow() == RestoreRequest.Follow.LATEST);
         RuntimeException first = null;
         RefusedForSafety notThere = null;
         for (RepositorySettings settings : sorted) {
@@ -152,7 +210,7 @@ public final class RestoreOperation implements AutoCloseable {
             }
             Mono<Repository> opening = opening(settings);
             try (Repository repository = await(opening)) {
-                return TurningPointSearch.find(repository, request, statement, once, context.cpu());
+                return TurningPointSearch.find(repository, systems, along, statement, once, context.cpu());
             } catch (BranchUndecided undecided) {
                 throw undecided.refusal();
             } catch (RuntimeException failure) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.inspect.before;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
@@ -16,7 +17,6 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
 import io.tidemark.pipeline.inspect.find.TimeWindow;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.heap.RelationKind;
 import java.time.Instant;

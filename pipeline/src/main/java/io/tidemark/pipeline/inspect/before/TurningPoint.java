@@ -4,7 +4,6 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
-import io.tidemark.pipeline.restore.RestoreRequest;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +32,5 @@ public record TurningPoint(
 
     public TurningPoint {
         others = List.copyOf(others);
-    }
-
-    /**
-     * Returns the caller's restore request with this position as its target. The restored server is promoted, because a paused
-     * server would keep the locks of the transaction that removed the object.
-     */
-    public RestoreRequest target(RestoreRequest asked) {
-        return asked.endingBefore(position).withTimeline(asked.timeline() == null ? along : asked.timeline());
     }
 }

@@ -9,20 +9,20 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.names.DropSearch;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.history.ParallelTimelines;
-import io.tidemark.pipeline.restore.history.SpanSearch;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -66,12 +66,42 @@ public final class TurningPointSearch {
      * Returns the position before the statement. Fails with {@link RefusedForSafety} if no transaction matches; the message
      * names similar objects.
      *
-     * @param asked says which system and which timeline is meant
+     * @param systems where to search, in this order; empty if the repository has only one. A DELETE or an UPDATE is searched only in the first
      * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
      */
     public static TurningPoint find(
             Repository repository,
-            RestoreRequest asked,
+            List<SystemIdentifier> systems,
+            Along asked,
+            UndoneStatement statement,
+            Candidates.Choice choice,
+            Scheduler cpu) {
+        try {
+            return findIn(repository, systems.isEmpty() ? null : systems.get(0), asked, statement, choice, cpu);
+        } catch (RefusedForSafety notThere) {
+            if (systems.size() > 1 && statement.rows().isEmpty()) {
+                try {
+                    return find(repository, systems.subList(1, systems.size()), asked, statement, choice, cpu);
+                } catch (RefusedForSafety neither) {
+                    notThere.addSuppressed(neither);
+                }
+            }
+            throw notThere;
+        }
+    }
+
+    /**
+     * The timeline that is searched.
+     *
+     * @param timeline null for the newest one
+     * @param chosen whether the user has asked for it, so that it does not matter if another one was in use beside it
+     */
+    public record Along(@Nullable TimelineId timeline, boolean chosen) {}
+
+    private static TurningPoint findIn(
+            Repository repository,
+            @Nullable SystemIdentifier system,
+            Along asked,
             UndoneStatement statement,
             Candidates.Choice choice,
             Scheduler cpu) {
@@ -79,11 +109,10 @@ public final class TurningPointSearch {
                 repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
                         + ", so the statement cannot be found",
                 "tidemark info shows what the repository has");
-        ArchivedLog log =
-                awaitOptional(ArchivedLog.of(repository, asked.system())).orElseThrow(noWal);
+        ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
         List<LogSpan> spans = await(log.spans());
-        if (spans.size() > 1 && asked.timeline() == null && asked.follow() != RestoreRequest.Follow.LATEST) {
-            TimelinesInUse inUse = SpanSearch.timelinesInUse(repository, log.system());
+        if (spans.size() > 1 && !asked.chosen()) {
+            TimelinesInUse inUse = new RecoveryReader(new Inventory(repository, log.system())).inUse();
             if (inUse.isUndecided()) {
                 throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
             }

@@ -12,6 +12,7 @@ import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -21,6 +22,8 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.rmgr.MainData;
@@ -92,6 +95,24 @@ public final class LogSearch {
     /** For a caller that has an inventory of the same system already. */
     public static LogSearch of(ArchivedLog log, Inventory inventory) {
         return new LogSearch(log, inventory, ArchivedPath.all(log, inventory, await(log.spans())));
+    }
+
+    /** Does the same for a caller that has listed all WAL, which spares the requests for the ends of timelines and for expired segments. */
+    static LogSearch ofListed(Inventory system, Timelines timelines) {
+        SegmentRuns archived = system.segments().copy();
+        archived.leaveOut(timelines.size());
+        ArchivedLog log = new ArchivedLog(system.objects(), system.system(), timelines.size())
+                .ofListed(timelines.wal()::contains);
+        List<LogSpan> spans = log.spans(
+                archived.timelines().stream()
+                        .flatMap(timeline -> archived.extent(timeline).stream())
+                        .toList(),
+                system.streamed(),
+                timelines.newestFirst().stream()
+                        .flatMap(timeline -> timelines.known(timeline).stream())
+                        .map(StoredHistory::history)
+                        .toList());
+        return new LogSearch(log, system, ArchivedPath.all(log, system, spans));
     }
 
     /** Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read them. */

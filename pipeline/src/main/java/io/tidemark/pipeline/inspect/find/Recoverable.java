@@ -1,20 +1,13 @@
 package io.tidemark.pipeline.inspect.find;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-
-import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
-import io.tidemark.pipeline.restore.history.SpanSearch;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
-import reactor.util.function.Tuples;
 
 /**
  * The period to which a cluster can be recovered from one repository.
@@ -26,7 +19,7 @@ import reactor.util.function.Tuples;
  * @param timelines if a restore would ask which timeline is meant, {@code from} and {@code until} are null, and each of these
  *     has its own period
  * @param problem why part of this could not be found out; empty if there was no problem
- * @param span the same period as {@code check} finds it, with the times of the last backup and the last segment; null if it is not known
+ * @param span the same period, with the times of the last backup and the last segment; null if it is not known
  */
 public record Recoverable(
         @Nullable Instant from,
@@ -35,7 +28,7 @@ public record Recoverable(
         List<LogEvent> restorePoints,
         TimelinesInUse timelines,
         String problem,
-        @Nullable Span span) {
+        @Nullable RecoveryWindow span) {
     private static final int MOST_POINTS = 10;
 
     public Recoverable {
@@ -46,31 +39,22 @@ public record Recoverable(
      * An error is reported in {@code problem}, so that the caller can still show everything else about the
      * repository.
      */
-    public static Recoverable of(Repository repository, Inventory system) {
+    public static Recoverable of(Inventory system) {
         try {
-            var read = await(Mono.zip(
-                    sequential(() -> SpanSearch.spanOf(RestoreSource.of(repository), system.system())),
-                    sequential(() -> SpanSearch.timelinesInUse(repository, system)),
-                    sequential(() -> LogSearch.of(repository, system.system()).orElse(null))
-                            .flatMap(search -> Mono.zip(
-                                    sequential(search::lastCommit),
-                                    sequential(() ->
-                                            search.ofInspected().restorePoints(null, TimeWindow.ALL, MOST_POINTS))))
-                            .defaultIfEmpty(Tuples.of(Optional.empty(), List.of()))));
-            Optional<Span> span = read.getT1().filter(any -> !read.getT2().isUndecided());
-            Instant from = span.map(Span::from).orElse(null);
-            Instant last = read.getT3().getT1().orElse(null);
-            // Without gaps the period ends at the last commit, because segments are archived some time after the last
-            // commit in them.
-            boolean isKnown = from != null && last != null && span.orElseThrow().gaps() == 0 && !last.isBefore(from);
+            RecoveryReader reader = new RecoveryReader(system);
+            TimelinesInUse inUse = reader.inUse();
+            RecoveryWindow window = inUse.isUndecided() ? null : reader.window();
+            Optional<LogSearch> search = Optional.ofNullable(system.segmentSize())
+                    .map(size -> LogSearch.ofListed(system, reader.model(size).timelines()));
             return new Recoverable(
-                    from,
-                    isKnown ? last : span.map(Span::until).orElse(null),
-                    last,
-                    read.getT3().getT2(),
-                    read.getT2(),
+                    window == null ? null : window.from(),
+                    window == null ? null : window.until(),
+                    search.flatMap(LogSearch::lastCommit).orElse(null),
+                    search.map(all -> all.ofInspected().restorePoints(null, TimeWindow.ALL, MOST_POINTS))
+                            .orElse(List.of()),
+                    inUse,
                     "",
-                    span.orElse(null));
+                    window);
         } catch (RuntimeException failure) {
             return new Recoverable(
                     null, null, null, List.of(), TimelinesInUse.NO_CHOICE, String.valueOf(failure.getMessage()), null);

@@ -8,6 +8,8 @@ import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -15,6 +17,7 @@ import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoreException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
@@ -26,7 +29,7 @@ import reactor.core.publisher.Mono;
  * the number of segments or files.
  *
  * <p>If the store fails, the audit fails. If a single object cannot be read, the result names it as a doubt.
- * {@link #brief} and {@link #backup} return publishers, because their callers run them beside other requests.
+ * {@link #backup} returns a publisher, because its caller runs it beside other requests.
  */
 public final class KeyAudit {
     /**
@@ -53,12 +56,16 @@ public final class KeyAudit {
      * Audits the beginnings of manifests, and the facts of WAL that is stored as found. This is quick enough for an overview.
      * For a system without captures, it costs one listing.
      */
-    public Flux<AuditedSystem> brief(Repository repository) {
-        return sequential(() -> systems(repository)
-                        .filter(SystemAudit::hasCaptures)
-                        .map(SystemAudit::brief)
-                        .toList())
-                .flatMapIterable(all -> all);
+    public List<AuditedSystem> brief(Repository repository, RootInfo info) {
+        List<AuditedSystem> all = new ArrayList<>();
+        for (Inventory system : info.systems()) {
+            SystemAudit audit =
+                    new SystemAudit(repository, system.system(), new CaptureReading(repository, system.system()).all());
+            if (audit.hasCaptures()) {
+                all.add(audit.brief(system));
+            }
+        }
+        return all;
     }
 
     /** Audits one backup and the WAL that makes it consistent. Empty if the system has no keys of pg_tde. */

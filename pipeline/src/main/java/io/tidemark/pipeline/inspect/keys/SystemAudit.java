@@ -3,6 +3,7 @@ package io.tidemark.pipeline.inspect.keys;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -11,6 +12,9 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
@@ -59,14 +63,29 @@ final class SystemAudit {
      */
     AuditedSystem whole(Progress progress) {
         progress.expect(await(segments().map(StoredObject::sizeBytes).reduce(0L, Long::sum)));
-        readManifests(Depth.FILES);
+        readManifests();
         return withWal(segments(), Extent.ALL, progress);
     }
 
     /** Audits the beginnings of all manifests, and the WAL that is stored as found. */
-    AuditedSystem brief() {
-        readManifests(Depth.HEAD);
-        return namesOfWal();
+    AuditedSystem brief(Inventory inventory) {
+        for (BackupLabel label : inventory.manifests().keySet()) {
+            BackupHeads heads = inventory.heads();
+            add(await(manifest(
+                    ObjectNames.manifest(system, label),
+                    Depth.HEAD,
+                    Flux.defer(() ->
+                            Flux.just(heads.first(label)).concatWith(Flux.fromIterable(heads.captures(label)))))));
+        }
+        // Only a timeline with such segments is listed again.
+        return withWal(
+                Flux.fromIterable(inventory.timelines())
+                        .filter(timeline -> timeline.asFound() > 0)
+                        .transform(inTurn(
+                                timeline -> repository.store().list(ObjectNames.walPrefix(system, timeline.timeline())),
+                                1)),
+                Extent.AS_FOUND,
+                Progress.silent());
     }
 
     /** Audits the names of WAL, and the facts of what is stored as found. A system without captures should have nothing of that. */
@@ -80,18 +99,18 @@ final class SystemAudit {
         if (awaitOptional(repository.store().stat(name)).isEmpty()) {
             return Optional.empty();
         }
-        add(await(manifest(name, Depth.FILES)));
+        add(await(manifest(name)));
         return Optional.of(
                 withWal(backups.isEmpty() ? Flux.empty() : segments(backups.get(0)), Extent.ALL, Progress.silent()));
     }
 
-    private void readManifests(Depth depth) {
+    private void readManifests() {
         Flux<ObjectName> names = repository
                 .store()
                 .list(ObjectNames.backupPrefix(system))
                 .map(StoredObject::name)
                 .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Manifest);
-        awaitEach(names.transform(sideBySideInOrder(name -> manifest(name, depth), MANIFESTS_AT_ONCE, 1)), this::add);
+        awaitEach(names.transform(sideBySideInOrder(this::manifest, MANIFESTS_AT_ONCE, 1)), this::add);
     }
 
     private void add(ManifestFinding manifest) {
@@ -166,11 +185,15 @@ final class SystemAudit {
     private record ManifestFinding(
             @Nullable Backup backup, @Nullable String doubt) {}
 
-    private Mono<ManifestFinding> manifest(ObjectName name, Depth depth) {
+    private Mono<ManifestFinding> manifest(ObjectName name) {
+        return manifest(
+                name, Depth.FILES, ManifestReader.lines(repository.objects().file(name), name + " in " + repository));
+    }
+
+    private Mono<ManifestFinding> manifest(ObjectName name, Depth depth, Flux<ManifestLine> lines) {
         return Mono.defer(() -> {
                     ManifestKeys keys = new ManifestKeys(captured, depth);
-                    return ManifestReader.lines(repository.objects().file(name), name + " in " + repository)
-                            .takeUntil(keys::isEnough)
+                    return lines.takeUntil(keys::isEnough)
                             .doOnNext(keys::add)
                             .then(Mono.fromSupplier(keys::toLookInto))
                             .flatMap(Mono::justOrEmpty)

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.page;
 
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -55,6 +56,7 @@ final class MapSection {
 
     private void write(RecoveryMap map) {
         answer(map);
+        map.production().warning().ifPresent(warning -> out.element("p", "Warning: " + warning, "class", "problem"));
         if (map.lanes().isEmpty()) {
             return;
         }
@@ -103,7 +105,8 @@ final class MapSection {
     private void answer(RecoveryMap map) {
         Optional<Span> newest = map.newest();
         if (newest.isPresent()) {
-            Instant since = map.unbrokenSince().orElse(newest.get().from());
+            Instant since =
+                    RecoveryWindow.firstSecond(newest.get().from(), newest.get().until());
             out.open("p", "class", "answer")
                     .text("Every moment from ")
                     .element("strong", PageTime.inWords(since))
@@ -121,7 +124,7 @@ final class MapSection {
     private void facts(RecoveryMap map) {
         out.open("dl", "class", "facts");
         map.lastCommit().ifPresent(commit -> fact("Last commit", ago(map, commit), PageTime.exact(commit)));
-        map.lanes().stream()
+        map.ownLanes()
                 .flatMap(lane -> lane.backups().stream())
                 .filter(backup -> backup.expiring() == null)
                 .max(Comparator.comparing(Backup::end))
@@ -207,8 +210,8 @@ final class MapSection {
     private void tables(RecoveryMap map, RestoreLines commands) {
         for (int i = map.lanes().size() - 1; i >= 0; i--) {
             Lane lane = map.lanes().get(i);
-            String title =
-                    "Timeline " + lane.timeline().number() + (map.hasManySystems() ? ", system " + lane.system() : "");
+            String title = "Timeline " + lane.timeline().number()
+                    + (map.hasManySystems() ? ", system " + map.production().describe(lane.system()) : "");
             if (map.lanes().size() - i <= MOST_OPEN) {
                 out.element("h2", title);
                 table(commands, lane);

@@ -209,7 +209,13 @@ final class TimelinePicture {
         Fork fork = lane.fork();
         String name = "Timeline " + lane.timeline().number();
         String more = fork == null
-                ? map.hasManySystems() ? "system " + lane.system() : ""
+                ? map.hasManySystems()
+                        ? map.production()
+                                .life(lane.system())
+                                .filter(life -> life.postgres() > 0)
+                                .map(life -> "PostgreSQL " + life.postgres())
+                                .orElse("system " + lane.system())
+                        : ""
                 : "promoted " + PageTime.shortly(fork.promoted(), scale);
         double begin = lane.moments().mapToDouble(scale::x).min().orElse(MARGIN);
         double line = fork == null ? 0 : scale.x(fork.left());

@@ -7,9 +7,12 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * What can be restored from one repository, and what happened on each timeline.
  *
  * @param at when the repository was read
- * @param lanes one for each timeline: the oldest cluster first, and within it the lowest timeline
+ * @param lanes one for each timeline: production last, and within each system the lowest timeline first
  * @param doubts messages about what could not be found out
  * @param abandoned the timelines that a person has abandoned
  * @param damage one message for each of the first damaged objects. The lanes leave out what depends on them
+ * @param window the recovery window of production; null if it has none
  */
 public record RecoveryMap(
         Instant at,
@@ -34,12 +38,9 @@ public record RecoveryMap(
         List<String> doubts,
         Map<SystemIdentifier, Set<TimelineId>> abandoned,
         Rehearsals rehearsals,
-        List<String> damage) {
-
-    /** Without abandoned timelines. */
-    public RecoveryMap(Instant at, List<Lane> lanes, List<String> doubts) {
-        this(at, lanes, doubts, Map.of(), Rehearsals.NONE, List.of());
-    }
+        List<String> damage,
+        Production production,
+        @Nullable Span window) {
 
     public RecoveryMap {
         abandoned = Map.copyOf(abandoned);
@@ -109,6 +110,16 @@ public record RecoveryMap(
         Lane with(List<KeyRotation> rotations) {
             return new Lane(
                     system, timeline, fork, from, lastCommit, spans, gaps, backups, restorePoints, rotations, drops);
+        }
+
+        /** Makes the last period end where the recovery window does, if the window ends in it or after it. */
+        private Lane until(Instant end) {
+            List<Span> all = new ArrayList<>(spans);
+            if (!all.isEmpty() && !all.get(all.size() - 1).from().isAfter(end)) {
+                all.add(new Span(all.remove(all.size() - 1).from(), end));
+            }
+            return new Lane(
+                    system, timeline, fork, from, lastCommit, all, gaps, backups, restorePoints, keyRotations, drops);
         }
 
         Lane withDrops(List<LogEvent> found) {
@@ -188,41 +199,34 @@ public record RecoveryMap(
      */
     public record KeyRotation(Instant at, Node node, String provider, String key) {}
 
-    /** Returns the newest timeline of the newest cluster that is not abandoned; empty if the repository has none. */
-    public Optional<Lane> current() {
-        return lanes.stream().filter(lane -> !isAbandoned(lane)).reduce((older, newer) -> newer);
+    /** Returns the same map with what a later look has found. */
+    public RecoveryMap with(Production now, @Nullable RecoveryWindow found, Rehearsals rehearsed) {
+        if (found == null || found.from() == null || found.until() == null) {
+            return new RecoveryMap(at, lanes, doubts, abandoned, rehearsed, damage, now, null);
+        }
+        Span span = new Span(found.from(), found.until());
+        WalSegmentName last = found.newestWal();
+        List<Lane> all = lanes.stream()
+                .map(lane ->
+                        now.is(lane.system()) && last != null && lane.timeline().equals(last.timeline())
+                                ? lane.until(span.until())
+                                : lane)
+                .toList();
+        return new RecoveryMap(at, all, doubts, abandoned, rehearsed, damage, now, span);
+    }
+
+    /** Returns the recovery window of production. */
+    public Optional<Span> newest() {
+        return Optional.ofNullable(window);
+    }
+
+    /** Returns the lanes of production. */
+    public Stream<Lane> ownLanes() {
+        return lanes.stream().filter(lane -> production.current() == null || production.is(lane.system()));
     }
 
     public boolean isAbandoned(Lane lane) {
         return abandoned.getOrDefault(lane.system(), Set.of()).contains(lane.timeline());
-    }
-
-    /** Returns the newest period that can be restored on the newest timeline. */
-    public Optional<Span> newest() {
-        return current()
-                .filter(lane -> !lane.spans().isEmpty())
-                .map(lane -> lane.spans().get(lane.spans().size() - 1));
-    }
-
-    /** Returns the moment from which every later moment can be restored, across all timelines on the way to the newest one. */
-    public Optional<Instant> unbrokenSince() {
-        Optional<Span> span = newest();
-        Optional<Lane> lane = current();
-        while (span.isPresent() && lane.isPresent()) {
-            Fork fork = lane.get().fork();
-            lane = parent(lane.get());
-            if (fork == null || lane.isEmpty() || !span.get().from().equals(fork.promoted())) {
-                break;
-            }
-            Optional<Span> before = lane.get().spans().stream()
-                    .filter(one -> one.contains(fork.left()))
-                    .findFirst();
-            if (before.isEmpty()) {
-                break;
-            }
-            span = before;
-        }
-        return span.map(Span::from);
     }
 
     /** Returns the timeline from which another one branched off. */
@@ -237,11 +241,12 @@ public record RecoveryMap(
     }
 
     public Optional<Instant> lastCommit() {
-        return lanes.stream().map(Lane::lastCommit).filter(Objects::nonNull).max(Comparator.naturalOrder());
+        return ownLanes().map(Lane::lastCommit).filter(Objects::nonNull).max(Comparator.naturalOrder());
     }
 
     /** Returns whether the repository has the history of more than one PostgreSQL cluster, for example after pg_upgrade. */
     public boolean hasManySystems() {
-        return lanes.stream().map(Lane::system).distinct().count() > 1;
+        return production.systems().size() > 1
+                || lanes.stream().map(Lane::system).distinct().count() > 1;
     }
 }

@@ -1,8 +1,5 @@
 package io.tidemark.pipeline.inspect.timeline;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.sequential;
-
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
@@ -10,13 +7,17 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
-import io.tidemark.pipeline.restore.history.SpanSearch;
-import io.tidemark.pipeline.restore.history.TimelinesInUse;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import reactor.core.publisher.Mono;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link RecoveryMap} of a repository from object names, backup headers, history files and facts about WAL. */
 public final class RecoveryMapReader {
@@ -55,39 +56,40 @@ public final class RecoveryMapReader {
     }
 
     /** Reads the map. Fails if the store fails. If a single object cannot be read, the map lists that under {@code doubts}. */
-    public RecoveryMap of(Repository repository) {
-        var read = await(Mono.zip(
-                sequential(() -> RootInfo.of(repository)),
-                new KeyAudit().brief(repository).collectList()));
+    public RecoveryMap of(Repository repository, @Nullable LocalSystem local) {
+        RootInfo info = RootInfo.of(repository);
+        List<AuditedSystem> keys = new KeyAudit().brief(repository, info);
+        Production production = new SystemLives(repository.objects(), info.systems()).production(local);
         List<Lane> lanes = new ArrayList<>();
         List<String> doubts = new ArrayList<>();
-        for (Inventory system : read.getT1().systems()) {
-
-            WalSegmentSize size = system.segmentSize();
-            List<Lane> own = KeyRotations.into(
-                    size == null
-                            ? withoutWal(system, doubts)
-                            : new SystemReader(repository, system, size, doubts).lanes(searched),
-                    read.getT2());
-            lanes.addAll(Drops.into(own, repository, system, searched, doubts));
-        }
-        Instant at = clock.instant();
         Map<SystemIdentifier, Set<TimelineId>> abandoned = new HashMap<>();
-        for (Inventory system : read.getT1().systems()) {
+        RecoveryWindow window = null;
+        for (Inventory system : info.systems().stream()
+                .sorted(Comparator.comparing(one -> production.is(one.system())))
+                .toList()) {
+            WalSegmentSize size = system.segmentSize();
+            RecoveryReader reader = new RecoveryReader(system);
+            SystemReader wal = size == null ? null : new SystemReader(reader, system, size, doubts);
+            List<Lane> own = KeyRotations.into(wal == null ? withoutWal(system, doubts) : wal.lanes(searched), keys);
+            lanes.addAll(Drops.into(own, repository, system, searched, doubts));
+            abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
-                TimelinesInUse inUse = SpanSearch.timelinesInUse(repository, system);
-                inUse.parallel().forEach(one -> doubts.add("which timeline is production: " + one));
-                abandoned.put(system.system(), Set.copyOf(inUse.abandoned()));
+                reader.inUse().parallel().forEach(one -> doubts.add("which timeline is production: " + one));
+                if (production.is(system.system())) {
+                    window = wal == null ? reader.window() : wal.window();
+                }
             } catch (IntegrityFailed | RefusedForSafety shown) {
                 // The lanes already show a missing history file or backup.
             }
         }
-        List<String> damage = read.getT1().systems().stream()
+        Instant at = clock.instant();
+        List<String> damage = info.systems().stream()
                 .flatMap(system -> system.damage().findings().stream())
                 .limit(MOST_DAMAGE)
                 .map(Object::toString)
                 .toList();
-        return new RecoveryMap(at, lanes, doubts, abandoned, Rehearsals.ifAllowed(repository.objects(), at), damage);
+        return new RecoveryMap(at, lanes, doubts, abandoned, Rehearsals.NONE, damage, production, null)
+                .with(production, window, Rehearsals.ifAllowed(repository.objects(), at, production::isSubjectOf));
     }
 
     /** Returns the timelines of a cluster that has no WAL that can be read. None of its backups can be restored. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.inspect.timeline;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
@@ -54,7 +55,9 @@ public record RestoreLines(String command, RecoveryMap map) {
     }
 
     public String latest() {
-        return begin();
+        SystemLife current = map.production().current();
+        return begin()
+                + (current != null && map.production().isInDoubt() ? " --system-identifier " + current.system() : "");
     }
 
     /**

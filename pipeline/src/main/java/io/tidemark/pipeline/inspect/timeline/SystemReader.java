@@ -9,19 +9,20 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Lane;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Span;
@@ -57,6 +58,9 @@ final class SystemReader {
     private final List<Header> backups;
     private final SegmentRuns wal;
     private final Timelines timelines;
+    private final RecoveryReader reader;
+    private final RecoveryModel stored;
+    private final RecoveryModel model;
 
     /** The segments with restore points or damage. */
     private final List<SegmentLog> found = new ArrayList<>();
@@ -75,19 +79,26 @@ final class SystemReader {
             @Nullable Instant commit) {}
 
     /** @param doubts is given a message for each thing that cannot be found out */
-    SystemReader(Repository repository, Inventory system, WalSegmentSize size, List<String> doubts) {
+    SystemReader(RecoveryReader reader, Inventory system, WalSegmentSize size, List<String> doubts) {
         this.system = system;
         this.size = size;
         this.doubts = doubts;
-        this.log = new ArchivedLog(repository.objects(), system.system(), size);
-        this.backups = system.damage().sound(system.keptBackups());
-        this.wal = system.damage().replayable(system.segments(), size);
-        wal.leaveOut(size);
-        Map<TimelineId, StoredHistory> histories = system.readHistories(
-                (timeline, why) -> (why instanceof ObjectMissing || why instanceof TidemarkException)
-                        && doubts.add("where timeline " + timeline
-                                + " comes from is not known: its history file cannot be read"));
-        this.timelines = new Timelines(histories, wal, List.of(), size);
+        this.log = new ArchivedLog(system.objects(), system.system(), size);
+        this.reader = reader;
+        this.stored = reader.model(size);
+        this.model = stored.without(system.damage());
+        this.backups = model.backups();
+        this.timelines = model.timelines();
+        this.wal = timelines.wal();
+        system.histories().stream()
+                .filter(timeline -> timelines.known(timeline).isEmpty())
+                .forEach(timeline -> doubts.add(
+                        "where timeline " + timeline + " comes from is not known: its history file cannot be read"));
+    }
+
+    /** Returns the recovery window. After {@link #lanes}, it also ends at the damaged records that were found. */
+    RecoveryWindow window() {
+        return reader.window(model, stored.newest());
     }
 
     /** @param searched how many of the newest segments are searched for restore points and damage */
@@ -261,8 +272,7 @@ final class SystemReader {
     /** Returns the period that ends at a position. It begins with a backup, or with the timeline itself if replay comes from an ancestor. */
     private Optional<Span> span(TimelineId timeline, Lsn position, Lsn needed, @Nullable Instant until) {
         Optional<Instant> promoted = Optional.ofNullable(forks.get(timeline)).map(Fork::promoted);
-        return timelines
-                .firstReaching(backups, timeline, position, needed)
+        return model.firstReaching(timeline, position, needed)
                 .flatMap(backup -> backup.timeline().equals(timeline)
                         ? Optional.of(backup.stop().time())
                         : promoted)

@@ -9,10 +9,13 @@ import io.tidemark.pipeline.catalog.TimelineMark;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
-import io.tidemark.pipeline.maintenance.retention.DatedBackup;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,8 +94,15 @@ public record Abandonment(MarkWriter writer) {
             throw new UsageError("no repository has a timeline " + timeline.number(), "`tidemark timeline` lists them");
         }
         if (systems.size() > 1) {
+            Production production = Production.of(
+                    all.stream()
+                            .flatMap(found -> new SystemLives(found.repository().objects(), List.of(found.system()))
+                                    .read().stream())
+                            .toList(),
+                    null);
             throw new UsageError(
-                    "several systems have a timeline " + timeline.number() + ": " + systems,
+                    "several systems have a timeline " + timeline.number(),
+                    systems.stream().map(production::describe).toList(),
                     "choose one: --system-identifier");
         }
         return all.stream()
@@ -102,8 +112,8 @@ public record Abandonment(MarkWriter writer) {
 
     /** Returns whether a backup leads to another timeline that is not abandoned. */
     private static boolean hasAnother(Found found, TimelineMarks marks, TimelineId timeline) {
-        return new KnownTimelines(found.repository())
-                .of(found.system()).stream()
+        return new RecoveryReader(found.system())
+                .knownTimelines().stream()
                         .filter(other -> !other.timeline().equals(timeline)
                                 && !marks.abandoned().contains(other.timeline()))
                         .anyMatch(other -> found.system().backups().stream()

@@ -16,14 +16,17 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.needs.WalStretch;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
-import io.tidemark.pipeline.maintenance.retention.DatedBackup;
-import io.tidemark.pipeline.maintenance.retention.KnownTimeline;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import java.time.Instant;
@@ -38,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +81,10 @@ public final class Expiry {
             return DatedBackup.of(header, backup.held());
         }
 
+        void confirm() {
+            system.heads().confirm(system.objects(), backup.label());
+        }
+
         Optional<Damage> damage() {
             return Optional.ofNullable(system.damage().backups().get(backup.label()));
         }
@@ -106,22 +114,26 @@ public final class Expiry {
     }
 
     /** Returns what was decided and done. Objects that the store refuses to delete are counted; other errors of the store end the run. */
-    public static ExpiryReport run(Repository repository, RetentionPolicy policy, MarkWriter writer, RunMode mode) {
+    public static ExpiryReport run(
+            Repository repository,
+            Supplier<RootInfo> listing,
+            @Nullable LocalSystem local,
+            RetentionPolicy policy,
+            MarkWriter writer,
+            RunMode mode) {
         if (!policy.isSet()) {
             return new ExpiryReport(
                     repository.name(), mode.isDryRun(), List.of(), 0, 0, 0, 0, List.of(), List.of(), List.of(), 0);
         }
-        RootInfo info = RootInfo.of(repository);
-        KnownTimelines known = new KnownTimelines(repository);
-        List<KnownTimeline> timelines = new ArrayList<>();
-        info.systems().forEach(system -> timelines.addAll(known.of(system)));
-        return new Expiry(repository, info, policy, writer, mode).run(timelines, known.lines(info, timelines));
+        RootInfo info = listing.get();
+        KnownTimelines known = KnownTimelines.of(repository, info, local);
+        return new Expiry(repository, info, policy.endingOn(known.latest()), writer, mode).run(known);
     }
 
-    /** @param lines see {@link KnownTimelines#lines} */
-    private ExpiryReport run(List<KnownTimeline> timelines, List<KnownTimeline> lines) {
+    private ExpiryReport run(KnownTimelines known) {
         info.systems().forEach(this::sortBackups);
-        RetentionDecision decision = decide(timelines, lines);
+        List<KnownTimeline> lines = known.lines();
+        RetentionDecision decision = decide(known);
         Map<Inventory, Sweep> sweeps = new LinkedHashMap<>();
         for (Inventory system : info.systems()) {
             Sweep sweep = new Sweep(repository, system, deletion, over);
@@ -173,16 +185,33 @@ public final class Expiry {
     }
 
     /** A damaged backup does not push a sound one out: the policy also keeps what it would keep without the damaged ones. */
-    private RetentionDecision decide(List<KnownTimeline> timelines, List<KnownTimeline> lines) {
+    private RetentionDecision decide(KnownTimelines known) {
         List<DatedBackup> all = complete.values().stream().map(Found::dated).toList();
         List<DatedBackup> sound = complete.values().stream()
                 .filter(found -> found.damage().isEmpty())
                 .map(Found::dated)
                 .toList();
-        RetentionDecision decision = policy.decide(all, timelines, lines, now);
-        return sound.size() == all.size() || sound.isEmpty()
-                ? decision
-                : decision.andOfSound(policy.decide(sound, timelines, lines, now));
+        RetentionDecision ofAll = policy.decide(all, known.all(), known.lines(), now);
+        RetentionDecision decision = sound.size() == all.size() || sound.isEmpty()
+                ? ofAll
+                : ofAll.andOfSound(policy.decide(sound, known.all(), known.lines(), now));
+        // These backups decide where the kept WAL begins, so the index alone must not speak for them.
+        decision.wal().stream()
+                .filter(stretch -> stretch.to() == null)
+                .map(WalStretch::backup)
+                .filter(Objects::nonNull)
+                .distinct()
+                .forEach(label -> found(label).confirm());
+        Production production = known.production();
+        boolean isUnprotected = production.systems().size() > 1
+                && newestWhole(decision, backup -> production.is(backup.system()))
+                        .isEmpty();
+        return production
+                .problem()
+                .or(() -> Optional.of("production has no backup with all that it needs")
+                        .filter(why -> isUnprotected))
+                .map(why -> RetentionDecision.keepingAll(all, why))
+                .orElse(decision);
     }
 
     private void sortBackups(Inventory system) {
@@ -292,7 +321,8 @@ public final class Expiry {
      * mark; here the mark exists before intents are listed. So at least one of the two sees the other.
      */
     private Outcome remove(Found found, Tombstone tombstone, List<String> reasons) {
-        UnfinishedBackups running = UnfinishedBackups.of(repository.objects(), found.system.system(), over);
+        found.confirm();
+        UnfinishedBackups running = Sweep.running(found.system, over);
         if (removal(found).isHeld()) {
             return decide(found, tombstone, Verdict.UNDO, List.of("it is held"));
         }

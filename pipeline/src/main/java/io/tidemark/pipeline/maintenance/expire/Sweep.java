@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 
 /** Gives up the backups of one system that were interrupted long ago, and deletes what they and the removed backups have left. */
@@ -75,7 +77,18 @@ final class Sweep {
 
     /** Lists the running backups anew. */
     UnfinishedBackups running() {
-        return UnfinishedBackups.of(repository.objects(), system.system(), over).without(givenUp);
+        return running(system, over).without(givenUp);
+    }
+
+    static UnfinishedBackups running(Inventory system, Instant over) {
+        return UnfinishedBackups.of(system.objects(), system.system(), over, removedEarlier(system));
+    }
+
+    private static Set<BackupLabel> removedEarlier(Inventory system) {
+        return system.backups().stream()
+                .filter(backup -> backup.state() == State.REMOVED)
+                .map(Backup::label)
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -86,17 +99,14 @@ final class Sweep {
      */
     void delete(List<BackupLabel> removedNow) {
         Set<BackupLabel> removed = new TreeSet<>(removedNow);
-        system.backups().stream()
-                .filter(backup -> backup.state() == State.REMOVED)
-                .map(Backup::label)
-                .forEach(removed::add);
+        removed.addAll(removedEarlier(system));
         if (removed.isEmpty() && givenUp.isEmpty()) {
             return;
         }
         // List running backups before manifests. A backup that ends in between is then seen at least once.
-        UnfinishedBackups live = UnfinishedBackups.of(repository.objects(), system.system(), over);
+        UnfinishedBackups live = running(system, over);
         NeededPacks needed = NeededPacks.of(repository, system.system(), live, removed);
-        for (BackupLabel label : removed) {
+        for (BackupLabel label : withUnneededObjects(removed, needed)) {
             deletion.delete(repository
                     .store()
                     .list(ObjectNames.manifest(system.system(), label).value()));
@@ -129,7 +139,23 @@ final class Sweep {
         }
     }
 
+    /** Leaves out the backups of which only packs are left that others need, so that they cost no request. */
+    private Set<BackupLabel> withUnneededObjects(Set<BackupLabel> labels, NeededPacks needed) {
+        String prefix = ObjectNames.backupPrefix(system.system());
+        Set<BackupLabel> found = new TreeSet<>();
+        awaitEach(
+                repository.objects().names(prefix),
+                name -> ObjectNames.parse(name)
+                        .filter(parsed -> !(parsed.original() instanceof CatalogName.Pack pack
+                                && needed.has(pack.label(), pack.number())))
+                        .ifPresent(parsed -> found.add(new BackupLabel(name.value()
+                                .substring(prefix.length(), name.value().indexOf('/', prefix.length()))))));
+        found.retainAll(labels);
+        return found;
+    }
+
     private void deletePacksAndIntents(BackupLabel label, NeededPacks needed) {
+        needed.confirm(label);
         deletion.delete(repository
                 .store()
                 .list(ObjectNames.packPrefix(system.system(), label))

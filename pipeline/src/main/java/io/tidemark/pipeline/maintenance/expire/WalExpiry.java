@@ -2,7 +2,6 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -16,22 +15,19 @@ import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.expiry.UnfinishedBackups;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.WalLedger;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.timeline.StreamedWal;
+import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision;
 import io.tidemark.sinks.AccessRefused;
-import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -66,7 +62,7 @@ final class WalExpiry {
         SystemIdentifier id = system.system();
         WalSegmentSize size = system.segmentSize();
         if (size == null) {
-            if (!system.timelines().isEmpty()) {
+            if (!system.segments().timelines().isEmpty()) {
                 leave(system, "the size of its segments could not be read");
             }
             return;
@@ -83,30 +79,24 @@ final class WalExpiry {
                 size,
                 clock,
                 grace.isZero() ? null : writer.clock().instant().plus(grace));
-        Flux<WalSegmentName> streamed = Flux.fromIterable(
-                        system.streamed().parts(size, system.normalSegments()::contains, List.of()))
-                .map(StreamedWal.Part::segment);
-        awaitEach(
-                repository
-                        .store()
-                        .list(ObjectNames.walPrefix(id))
-                        .map(StoredObject::name)
-                        .mapNotNull(ObjectNames::walSegment)
-                        .mergeComparingWith(streamed, Comparator.naturalOrder())
-                        .distinctUntilChanged(),
-                segment -> {
-                    if (!segment.fits(size)
-                            || live.needsWal(segment)
-                            || decision.needsWal(id, segment.timeline(), segment.start(size), segment.end(size))
-                            || undoable.stream()
-                                    .anyMatch(header -> segment.end(size).isAfter(header.redo())
-                                            && !segment.start(size)
-                                                    .isAfter(header.stop().lsn()))) {
-                        making.needed(segment);
-                    } else {
-                        making.unneeded(segment);
-                    }
-                });
+        SegmentRuns stored = system.namedSegments().copy();
+        stored.leaveOut(size);
+        SegmentRuns all = stored.copy();
+        system.streamed()
+                .parts(size, system.normalSegments()::contains, List.of())
+                .forEach(part -> all.add(part.segment(), 0));
+        all.names(size).forEach(segment -> {
+            if (live.needsWal(segment)
+                    || decision.needsWal(id, segment.timeline(), segment.start(size), segment.end(size))
+                    || undoable.stream()
+                            .anyMatch(header -> segment.end(size).isAfter(header.redo())
+                                    && !segment.start(size)
+                                            .isAfter(header.stop().lsn()))) {
+                making.needed(segment);
+            } else {
+                making.unneeded(segment);
+            }
+        });
         ExpiredWal next = new ExpiredWal(last.number() + 1, writer.clock().instant(), making.ranges());
         if (!next.ranges().equals(last.ranges()) && !deletion.mode().isDryRun()) {
             if (!writer.put(repository, ObjectNames.expiredWal(id, next.number()), "expired", next.write())) {
@@ -115,7 +105,7 @@ final class WalExpiry {
             }
             forgetLists(id, next.number() - LISTS_KEPT);
         }
-        delete(id, next);
+        delete(id, next, stored, size);
         if (!system.streamed().isEmpty()) {
             deletePieces(
                     system,
@@ -155,18 +145,31 @@ final class WalExpiry {
     }
 
     /** Deletes all forms of the listed segments, and the backup history files that belong to them. Timeline history files are kept. */
-    private void delete(SystemIdentifier system, ExpiredWal list) {
-        AtomicReference<@Nullable WalSegmentName> counted = new AtomicReference<>();
-        deletion.delete(repository.store().list(ObjectNames.walPrefix(system)).filter(object -> {
-            WalSegmentName segment = ObjectNames.walSegment(object.name());
-            ExpiredWal.Range range = segment == null ? null : list.rangeOf(segment);
-            // A segment counts once, even if it has several forms.
-            if (range != null && !Objects.equals(segment, counted.getAndSet(segment))) {
-                deletedSegments += range.isRemoved() ? 1 : 0;
-                expiredSegments += range.isRemoved() ? 0 : 1;
+    private void delete(SystemIdentifier system, ExpiredWal list, SegmentRuns stored, WalSegmentSize size) {
+        List<LogSpan> removed = new ArrayList<>();
+        for (ExpiredWal.Range range : list.ranges()) {
+            LogSpan span = new LogSpan(range.first(), range.last());
+            if (range.isRemoved()) {
+                deletedSegments += stored.count(span);
+                removed.addAll(LogSpan.between(
+                        stored.spans(span.timeline(), size),
+                        span.first().start(size),
+                        span.last().end(size),
+                        size));
+            } else {
+                expiredSegments += stored.count(span);
             }
-            return range != null && range.isRemoved();
-        }));
+        }
+        // Only the directories that have such segments are listed again.
+        deletion.delete(Flux.fromIterable(LogSpan.names(removed, size)
+                        .map(segment -> ObjectNames.runPrefix(system, segment))
+                        .distinct()
+                        .toList())
+                .transform(inTurn(repository.store()::list, 1))
+                .filter(object -> {
+                    WalSegmentName segment = ObjectNames.walSegment(object.name());
+                    return segment != null && stored.contains(segment) && list.isRemoved(segment);
+                }));
     }
 
     long expiredSegments() {

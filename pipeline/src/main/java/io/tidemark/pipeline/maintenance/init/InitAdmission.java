@@ -1,13 +1,14 @@
 package io.tidemark.pipeline.maintenance.init;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Clock;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -45,14 +46,14 @@ public final class InitAdmission {
         }
     }
 
-    /** Records in the repository that the system is admitted, if that was requested and is needed. */
+    /** Records that the system is production now, if that was requested and the repository knows other systems. */
     void admit(Repository repository) {
-        if (system != null && mode == Mode.ADMIT) {
-            try {
-                awaitDone(Systems.requireAdmitted(repository.store(), system));
-            } catch (IntegrityFailed isNew) {
-                awaitDone(Systems.admit(repository, system, clock.instant(), tool, cpu));
-            }
+        if (system != null
+                && mode == Mode.ADMIT
+                && await(Systems.of(repository.store())
+                        .concatWith(Systems.admissions(repository.objects()).flatMapIterable(Map::keySet))
+                        .any(other -> !other.equals(system)))) {
+            awaitDone(Systems.admit(repository, system, clock.instant(), tool, cpu));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.retention;
 
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Verdict;
 import java.util.ArrayList;
 import java.util.List;

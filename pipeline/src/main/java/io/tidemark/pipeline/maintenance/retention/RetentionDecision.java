@@ -3,6 +3,10 @@ package io.tidemark.pipeline.maintenance.retention;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.needs.SystemTimeline;
+import io.tidemark.pipeline.catalog.needs.WalStretch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record RetentionDecision(
         List<Verdict> verdicts,
         List<WalStretch> wal,
-        Set<Branch> decided,
+        Set<SystemTimeline> decided,
         @Nullable Instant anyMomentSince) {
 
     /**
@@ -37,13 +41,17 @@ public record RetentionDecision(
         }
     }
 
-    /** A timeline of one system. */
-    public record Branch(SystemIdentifier system, TimelineId timeline) {}
-
     public RetentionDecision {
         verdicts = List.copyOf(verdicts);
         wal = List.copyOf(wal);
         decided = Set.copyOf(decided);
+    }
+
+    /** Returns the decision that nothing expires. */
+    public static RetentionDecision keepingAll(List<DatedBackup> backups, String why) {
+        Reasons reasons = new Reasons(backups);
+        backups.forEach(backup -> reasons.add(backup, why));
+        return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), null);
     }
 
     /**
@@ -53,7 +61,7 @@ public record RetentionDecision(
      * @param end the first position after it
      */
     public boolean needsWal(SystemIdentifier system, TimelineId timeline, Lsn start, Lsn end) {
-        return !decided.contains(new Branch(system, timeline))
+        return !decided.contains(new SystemTimeline(system, timeline))
                 || wal.stream()
                         .anyMatch(stretch -> stretch.system().equals(system)
                                 && stretch.timeline().equals(timeline)

@@ -1,10 +1,14 @@
 package io.tidemark.pipeline.maintenance.retention;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.needs.SystemTimeline;
+import io.tidemark.pipeline.catalog.needs.WalStretch;
+import io.tidemark.pipeline.catalog.needs.WindowNeeds;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.RetentionRules;
-import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Branch;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -32,8 +36,14 @@ public final class RetentionPolicy {
 
     private final RetentionRules rules;
     private final ZoneId zone;
+    private final @Nullable SystemTimeline production;
 
     public RetentionPolicy(RetentionRules rules, ZoneId zone) {
+        this(rules, zone, null);
+    }
+
+    private RetentionPolicy(RetentionRules rules, ZoneId zone, @Nullable SystemTimeline production) {
+        this.production = production;
         this.rules = rules;
         this.zone = zone;
     }
@@ -41,6 +51,11 @@ public final class RetentionPolicy {
     /** Returns the policy of a cluster in one repository. */
     public static RetentionPolicy of(ClusterSettings cluster, RepositorySettings repository) {
         return new RetentionPolicy(cluster.retention().replacedBy(repository.retention()), cluster.zone());
+    }
+
+    /** Returns the same policy for a cluster whose latest state is known to be on this timeline. Only then can other histories count as ended. */
+    public RetentionPolicy endingOn(@Nullable SystemTimeline latest) {
+        return new RetentionPolicy(rules, zone, latest);
     }
 
     /** Returns whether anything may be removed at all. */
@@ -64,22 +79,21 @@ public final class RetentionPolicy {
                 .sorted(DatedBackup.BY_TIME)
                 .toList();
         if (!rules.isPolicy() || counted.isEmpty()) {
-            backups.forEach(backup -> reasons.add(
-                    backup, rules.isPolicy() ? "no backup has a time that can be trusted" : "no policy is set"));
-            return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), null);
+            return RetentionDecision.keepingAll(
+                    backups, rules.isPolicy() ? "no backup has a time that can be trusted" : "no policy is set");
         }
         Set<SystemIdentifier> doubtful = keepWhereClocksDiffer(backups, reasons, now);
         keepByNumber(counted, reasons);
         keepByCalendar(counted, reasons);
         Instant begin = keepByTime(counted, reasons);
-        RecoveryWindow window = new RecoveryWindow(begin, counted, timelines);
+        WindowNeeds window = new WindowNeeds(begin, counted, timelines, production);
         List<WalStretch> wal = new ArrayList<>();
         Instant since = begin;
-        for (RecoveryWindow.Base base : window.bases()) {
+        for (WindowNeeds.Base base : window.bases()) {
             base.backups()
                     .forEach(backup ->
                             reasons.add(backup, "recovery to moments since " + words(begin) + " begins with it"));
-            wal.addAll(RecoveryWindow.wal(base));
+            wal.addAll(WindowNeeds.wal(base));
             since = later(since, base);
         }
         for (DatedBackup backup : backups) {
@@ -226,7 +240,7 @@ public final class RetentionPolicy {
         return (broken ? second : newest).minus(length);
     }
 
-    private static @Nullable Instant later(@Nullable Instant since, RecoveryWindow.Base base) {
+    private static @Nullable Instant later(@Nullable Instant since, WindowNeeds.Base base) {
         if (since == null || base.backups().isEmpty()) {
             return null;
         }
@@ -234,11 +248,11 @@ public final class RetentionPolicy {
         return first.isAfter(since) ? first : since;
     }
 
-    private static Set<Branch> decided(
+    private static Set<SystemTimeline> decided(
             List<DatedBackup> backups, List<KnownTimeline> timelines, Set<SystemIdentifier> doubtful) {
-        Set<Branch> decided = new HashSet<>();
-        backups.forEach(backup -> decided.add(new Branch(backup.system(), backup.timeline())));
-        timelines.forEach(timeline -> decided.add(new Branch(timeline.system(), timeline.timeline())));
+        Set<SystemTimeline> decided = new HashSet<>();
+        backups.forEach(backup -> decided.add(new SystemTimeline(backup.system(), backup.timeline())));
+        timelines.forEach(timeline -> decided.add(new SystemTimeline(timeline.system(), timeline.timeline())));
         decided.removeIf(branch -> doubtful.contains(branch.system()));
         return decided;
     }

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.branch;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.branch.WalBranches.Branch;
 import io.tidemark.pipeline.restore.branch.WalBranches.Piece;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.names.BackupNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -16,11 +18,9 @@ import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.OldCluster;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.restore.plan.ManifestSurvey;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RowChange;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalEnd;
@@ -254,7 +254,7 @@ public final class OldWalCheck {
                 // The last record may be longer than a segment, and is not read then.
                 .map(end -> end.kind() != WalEnd.Kind.INPUT)
                 .defaultIfEmpty(true)
-                .onErrorReturn(SourceLost::isWhy, false)
+                .onErrorReturn(Unreadable::isFromRepository, false)
                 .onErrorMap(IOException.class, OldWalCheck::unreadable));
         if (known && last.get() != null && !Objects.equals(linkBack, last.get())) {
             throw new RefusedForSafety(

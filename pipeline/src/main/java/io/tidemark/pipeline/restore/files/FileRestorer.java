@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.keyset.PageDigests;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -98,7 +99,7 @@ public final class FileRestorer {
                                         open -> onFiles(open::close))
                                 .subscribeOn(files),
                         change -> Mono.fromRunnable(change::close)))
-                .onErrorMap(SourceLost::isWhy, SourceLost::new)
+                .onErrorMap(Unreadable::isFromRepository, SourceLost::new)
                 .onErrorMap(
                         UncheckedIOException.class,
                         e -> RestoreFailure.writing(file.path().toString(), e))

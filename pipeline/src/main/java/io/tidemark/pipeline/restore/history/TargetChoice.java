@@ -3,7 +3,10 @@ package io.tidemark.pipeline.restore.history;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
@@ -11,8 +14,6 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.branch.BranchUndecided;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +33,7 @@ public final class TargetChoice {
     private final Timelines timelines;
     private final List<Header> backups;
     private final RestoreRequest request;
+    private final RecoveryModel model;
 
     /** @param why why this timeline was chosen; the plan prints it */
     public record Choice(Header backup, TimelinePath path, String why) {}
@@ -42,6 +43,7 @@ public final class TargetChoice {
         this.timelines = timelines;
         this.backups = List.copyOf(backups);
         this.request = request;
+        this.model = new RecoveryModel(timelines, backups);
     }
 
     /**
@@ -53,7 +55,7 @@ public final class TargetChoice {
     public Choice choose() {
         TimelineId asked = request.timeline();
         if (asked != null) {
-            TimelinePath path = timelines.path(asked).orElseThrow(() -> missingHistory(asked));
+            TimelinePath path = timelines.path(asked).orElseThrow(() -> model.missingHistory(asked));
             return newestOn(path)
                     .map(backup -> new Choice(backup, path, "as asked"))
                     .orElseThrow(() -> noBackup(List.of(path)));
@@ -63,13 +65,16 @@ public final class TargetChoice {
             case CURRENT -> ownTimeline();
             case TARGET -> ofTarget();
         };
-        requireHistories(choice.path());
+        model.requireHistories(choice.path());
         return choice;
     }
 
     private Choice ofTarget() {
         return switch (request.target().kind()) {
-            case LATEST, NAME -> first(all(), "the newest that can be reached from a backup");
+            case LATEST, NAME ->
+                first(
+                        request.backup() == null ? List.of(model.newest()) : all(),
+                        "the newest that can be reached from a backup");
             case XID -> requireNoOtherTimeline(first(all(), "the only one that has WAL of its own at its end"));
             case IMMEDIATE -> ownTimeline();
             case TIME -> inUseAt(((RecoveryTarget.Time) request.target()).time());
@@ -166,7 +171,8 @@ public final class TargetChoice {
 
     private Choice ownTimeline() {
         Header backup = first(all(), "").backup();
-        TimelinePath path = timelines.path(backup.timeline()).orElseThrow(() -> missingHistory(backup.timeline()));
+        TimelinePath path =
+                timelines.path(backup.timeline()).orElseThrow(() -> model.missingHistory(backup.timeline()));
         // If the timeline was left in the backup's last segment, only the next timeline has that segment.
         return Stream.concat(Stream.of(path), all().stream())
                 .filter(one -> one.contains(backup))
@@ -183,8 +189,8 @@ public final class TargetChoice {
     private Choice requireNoOtherTimeline(Choice choice) {
         List<TimelineId> branches = timelines.forksFrom(choice.path());
         if (!branches.isEmpty()) {
-            throw severalTimelines(
-                    numbers(branches) + " and " + choice.path().timeline().number());
+            throw severalTimelines(RecoveryModel.numbers(branches) + " and "
+                    + choice.path().timeline().number());
         }
         return choice;
     }
@@ -200,7 +206,7 @@ public final class TargetChoice {
             return List.of();
         }
         TimelinePath newest = first(all(), "").path();
-        requireHistories(newest);
+        model.requireHistories(newest);
         List<TimelineId> forks = timelines.forksFrom(newest);
         return forks.isEmpty()
                 ? List.of()
@@ -227,7 +233,7 @@ public final class TargetChoice {
             }
         }
         if (holding.size() > 1) {
-            throw severalTimelines(numbers(List.copyOf(holding.keySet())));
+            throw severalTimelines(RecoveryModel.numbers(List.copyOf(holding.keySet())));
         }
         return holding.isEmpty()
                 ? first(all(), "the newest that can be reached from a backup")
@@ -289,35 +295,10 @@ public final class TargetChoice {
         return asked == null ? "" : " on timeline " + asked.number();
     }
 
-    /**
-     * Fails if the history file of a newer timeline is missing. Nobody knows then where this timeline began, and the target may
-     * lie on it.
-     */
-    private void requireHistories(TimelinePath path) {
-        for (TimelineId timeline : timelines.withoutHistory()) {
-            if (timeline.compareTo(path.timeline()) > 0) {
-                throw missingHistory(timeline);
-            }
-        }
-    }
-
-    private IntegrityFailed missingHistory(TimelineId timeline) {
-        return new IntegrityFailed(
-                "missing: the history file of timeline " + timeline.number() + " (" + timeline + ".history)",
-                "known timelines: " + numbers(timelines.newestFirst()) + "; one of them is chosen with --timeline");
-    }
-
     private static BranchUndecided severalTimelines(String numbers) {
         return new BranchUndecided(new RefusedForSafety(
                 "the target may be on several timelines: " + numbers,
                 "choose one: --timeline " + numbers.replaceAll(", | and ", " or --timeline ")
                         + "; --dry-run with one of them prints the tree"));
-    }
-
-    private static String numbers(List<TimelineId> timelines) {
-        return timelines.stream()
-                .sorted()
-                .map(timeline -> Long.toString(timeline.number()))
-                .collect(Collectors.joining(", "));
     }
 }

@@ -5,13 +5,13 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.plan.Draft;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;

@@ -6,12 +6,12 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.SourceLost;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -95,7 +95,9 @@ public final class LastTransaction {
     }
 
     private Optional<End> ifReadable() {
-        return backup.redo().isBefore(end) ? awaitOptional(last.onErrorComplete(SourceLost::isWhy)) : Optional.empty();
+        return backup.redo().isBefore(end)
+                ? awaitOptional(last.onErrorComplete(Unreadable::isFromRepository))
+                : Optional.empty();
     }
 
     /**

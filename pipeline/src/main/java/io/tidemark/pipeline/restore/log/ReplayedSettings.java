@@ -10,11 +10,11 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ParameterChanges;
 import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.StandbySettings;
-import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.plan.Draft;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
@@ -109,7 +109,7 @@ public final class ReplayedSettings {
         // Without the file, the restore reads all files from another repository, or fails itself.
         StandbySettings atBackup =
                 await(control.map(file -> PgControl.standbySettings(ByteBuffer.wrap(file), "pg_control of the backup"))
-                        .onErrorReturn(SourceLost::isWhy, StandbySettings.NONE));
+                        .onErrorReturn(Unreadable::isFromRepository, StandbySettings.NONE));
         try {
             StandbySettings highest = await(segments()
                     .take(MOST_ASKED)
@@ -220,6 +220,6 @@ public final class ReplayedSettings {
      * Returns whether the plan goes on without this segment. If it is damaged, other checks report it, or recovery finds it.
      */
     static boolean isSkipped(Throwable error) {
-        return SourceLost.isWhy(error) && !(error instanceof StoreUnavailable);
+        return Unreadable.isFromRepository(error) && !(error instanceof StoreUnavailable);
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -43,15 +44,15 @@ final class ClusterReader {
 
     private final RestoreSource source;
     private final RestoreRequest request;
-    private final CatalogReader catalog;
+
     private final HistoryChoice histories;
     private final List<String> notes = new ArrayList<>();
     private final List<TidemarkException> unusable = new ArrayList<>();
 
-    ClusterReader(RestoreSource source, RestoreRequest request, CatalogReader catalog, HistoryChoice histories) {
+    ClusterReader(RestoreSource source, RestoreRequest request, HistoryChoice histories) {
         this.source = source;
         this.request = request;
-        this.catalog = catalog;
+
         this.histories = histories;
     }
 
@@ -91,11 +92,9 @@ final class ClusterReader {
         }
     }
 
-    /**
-     * Fails if the repository has no backup that can be used, or if it has several clusters and the request does not say which.
-     */
-    StoredCluster read() {
-        Restorable system = systemOf(Restorable.of(source));
+    /** Fails if the repository has no backup that can be used. */
+    StoredCluster read(List<Restorable> systems) {
+        Restorable system = systemOf(systems);
         StoredCluster cluster = await(Mono.zip(
                 headers(system).collectList(),
                 histories(system),
@@ -153,10 +152,11 @@ final class ClusterReader {
 
     private Flux<Header> headers(Restorable system) {
         BackupLabel asked = request.backup();
+        BackupHeads heads = system.inventory().heads();
         return Flux.fromIterable(system.inventory().manifests().keySet())
                 .filter(label -> asked == null ? !hasExpired(system, label) : label.equals(asked))
                 .doOnNext(label -> noteExpired(system, label))
-                .transform(sideBySideInOrder(label -> header(system, label), OPEN_AT_ONCE));
+                .transform(sideBySideInOrder(label -> header(heads, label), OPEN_AT_ONCE));
     }
 
     private static @Nullable Tombstone tombstone(Restorable system, BackupLabel label) {
@@ -185,8 +185,8 @@ final class ClusterReader {
      * Reads the header of a backup. A damaged manifest is left out, so that the other backups can still be used, unless the
      * user has asked for this backup.
      */
-    private Mono<Header> header(Restorable system, BackupLabel label) {
-        Mono<Header> header = catalog.manifest(system.system(), label).next().flatMap(first -> header(label, first));
+    private Mono<Header> header(BackupHeads heads, BackupLabel label) {
+        Mono<Header> header = Mono.fromSupplier(() -> heads.first(label)).flatMap(first -> header(label, first));
         if (request.backup() != null) {
             return header;
         }

@@ -2,11 +2,11 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
-import io.tidemark.pipeline.restore.time.TargetTime;
 
 /** An archived segment that a plan could not read, and the reason. */
 public record CorruptSegment(WalSegmentName segment, RuntimeException why) {

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -14,7 +15,6 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.restore.RecoveryTarget;
 import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.restore.directory.DirectoryCheck;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
 import io.tidemark.pipeline.restore.directory.KeptWal;
@@ -134,7 +134,9 @@ public final class PlanCompletion {
         // If the configuration cannot be read now, the restore reads all files from another repository, or fails
         // itself.
         var read = await(Mono.zip(
-                small.configuration().onErrorComplete(SourceLost::isWhy).singleOptional(),
+                small.configuration()
+                        .onErrorComplete(Unreadable::isFromRepository)
+                        .singleOptional(),
                 sequential(() -> small.databases(request.databases())),
                 sequential(() -> last.replacementFor(request))));
         if (replayed.damage() != null) {

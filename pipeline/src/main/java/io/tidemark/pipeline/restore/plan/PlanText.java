@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.restore.RecoveryTarget;
@@ -9,7 +10,6 @@ import io.tidemark.pipeline.restore.branch.BranchName;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.server.RemovedSettings;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -11,6 +11,9 @@ import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.catalog.recovery.TimelineStart;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
@@ -24,11 +27,9 @@ import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.directory.OldKeys;
 import io.tidemark.pipeline.restore.directory.UnarchivedWal;
 import io.tidemark.pipeline.restore.directory.WalSurvey;
-import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
-import io.tidemark.pipeline.restore.history.ParallelTimelines;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.TargetChoice;
-import io.tidemark.pipeline.restore.history.TimelineStart;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.StopSearch;
@@ -93,12 +94,12 @@ public final class RestorePlanner {
         this.request = request;
         this.principals = principals;
         this.histories = new HistoryChoice(source, request);
-        this.reader = new ClusterReader(source, request, new CatalogReader(source), histories);
+        this.reader = new ClusterReader(source, request, histories);
     }
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
-    public Draft draft() {
-        StoredCluster stored = reader.read();
+    public Draft draft(List<Restorable> systems) {
+        StoredCluster stored = reader.read(systems);
         SystemIdentifier system = stored.system().system();
         marks = stored.system()
                 .marks()
@@ -160,7 +161,8 @@ public final class RestorePlanner {
         if (!(request.target() instanceof RecoveryTarget.Time target)) {
             return cluster;
         }
-        TimelineStart start = new TimelineStart(source, cluster.system().system(), cluster.segmentSize());
+        TimelineStart start =
+                new TimelineStart(source.objects(), cluster.system().system(), cluster.segmentSize());
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.replaceAll((timeline, one) ->
                 one.begun() != null && one.begun().isAfter(target.time()) ? start.exactly(one) : one);
@@ -190,7 +192,12 @@ public final class RestorePlanner {
                         cluster.system().expiredWal())
                 .until();
         choosing.presumed(chosen).ifPresent(path -> {
-            new ParallelTimelines(source, cluster.system(), timelines, cluster.backups()).requireNone(path);
+            new ParallelTimelines(
+                            source.objects(),
+                            cluster.system().system(),
+                            new RecoveryModel(timelines, cluster.backups()),
+                            cluster.system().unarchived()::lastCommit)
+                    .requireNone(path);
             new LeftOutCommits(source, cluster.system(), timelines, aimed).requireNone(path);
         });
         WalBranch branch;

@@ -75,7 +75,7 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
         }
         StringBuilder text = new StringBuilder();
         for (String word : words) {
-            text.append(word(word)).append(' ');
+            text.append(ShellWord.inServerCommand(word)).append(' ');
         }
         return text.append("%f \"%p\"").toString();
     }
@@ -83,10 +83,5 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
     /** Returns whether the restore and the command read an earlier state of the repositories. */
     public boolean readsEarlierState() {
         return configuration.get().contains(AS_OF);
-    }
-
-    /** Returns a word quoted for the shell, with each {@code %} doubled for PostgreSQL. */
-    public static String word(String word) {
-        return ShellWord.of(word).replace("%", "%%");
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
@@ -37,13 +38,13 @@ final class LogIndexTest {
         archive(0, 90);
         int without = search(LogSpan.Order.NEWEST_FIRST).requests();
 
-        assertThat(keeper().update(100)).isEqualTo(22);
+        assertThat(update()).isEqualTo(22);
 
         Answer answer = search(LogSpan.Order.NEWEST_FIRST);
         assertThat(answer.segments()).containsExactly(segment(41));
         assertThat(answer.requests()).isLessThan(25).isLessThan(without / 4);
         assertThat(search(LogSpan.Order.OLDEST_FIRST).segments()).containsExactly(segment(41));
-        assertThat(keeper().update(100)).isZero();
+        assertThat(update()).isZero();
 
         archive.store().names().stream()
                 .filter(name -> name.startsWith("index/"))
@@ -54,7 +55,7 @@ final class LogIndexTest {
     @Test
     void damagedIndex_isIgnored() {
         archive(0, 90);
-        assertThat(keeper().update(100)).isEqualTo(22);
+        assertThat(update()).isEqualTo(22);
         archive.store().names().stream()
                 .filter(name -> name.startsWith("index/"))
                 .forEach(name -> archive.store().plant(name, new byte[100]));
@@ -66,13 +67,13 @@ final class LogIndexTest {
     void segmentThatTheIndexDoesNotKnow_isFound() {
         archive(0, 41);
         archive(42, 90);
-        assertThat(keeper().update(100)).isEqualTo(22);
+        assertThat(update()).isEqualTo(22);
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).isEmpty();
 
         archive(41, 42);
 
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(41));
-        assertThat(keeper().update(100)).isEqualTo(1);
+        assertThat(update()).isEqualTo(1);
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(41));
     }
 
@@ -90,8 +91,13 @@ final class LogIndexTest {
         return new Answer(found, store.taken().size());
     }
 
-    private IndexKeeper keeper() {
-        return new IndexKeeper(log());
+    private int update() {
+        return new IndexKeeper(log())
+                .update(
+                        new Inventory(archive.objects(), MadeArchive.SYSTEM)
+                                .normalSegments()
+                                .spans(SIZE),
+                        100);
     }
 
     private ArchivedLog log() {

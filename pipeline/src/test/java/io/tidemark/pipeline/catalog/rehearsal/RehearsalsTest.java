@@ -29,7 +29,8 @@ final class RehearsalsTest {
                 BackupLabel.of(end, 1),
                 problem == null ? new Rehearsal.Measured(9, null, 8, 7, 6, 5) : null,
                 2,
-                problem);
+                problem,
+                null);
         stored.put(RehearsalName.of(end, 0).objectName(), one.content(), facts -> facts, end);
         return one;
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -33,7 +34,10 @@ final class RecoveryProbeTest {
         return Probing.findings(
                 "restore",
                 new RecoveryProbe(
-                        Mono.just(Fixture.SYSTEM), List.of(repositories), cluster, Clock.fixed(now, ZoneOffset.UTC)));
+                        Mono.just(LocalSystem.running(Fixture.SYSTEM, 17)),
+                        List.of(repositories),
+                        cluster,
+                        Clock.fixed(now, ZoneOffset.UTC)));
     }
 
     private Finding only() {

@@ -9,6 +9,7 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.manifest.FileState;
+import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -126,7 +127,7 @@ final class InfoOfEncryptedWalTest {
         return new Answer<>(
                 settings,
                 "/backup/tidemark/prod",
-                new Contents(planted.info(), Map.of(), Map.of(), planted.brief(), Rehearsals.NONE),
+                new Contents(planted.info(), Map.of(), Map.of(), planted.brief(), Rehearsals.NONE, Production.NONE),
                 null);
     }
 

@@ -54,7 +54,7 @@ final class MapWatchTest {
     private static void awaitMap(MapWatch watch) {
         assertThat(Flux.interval(Duration.ofMillis(10))
                         .onBackpressureDrop()
-                        .any(tick -> watch.look().get(0).map() != null)
+                        .any(tick -> watch.look(Standings.of(List.of())).get(0).map() != null)
                         .block(Duration.ofMinutes(1)))
                 .isTrue();
     }
@@ -78,7 +78,7 @@ final class MapWatchTest {
         assertThat(opened).hasValue(0);
 
         for (int i = 0; i < 100; i++) {
-            assertThat(watch.look())
+            assertThat(watch.look(Standings.of(List.of())))
                     .singleElement()
                     .extracting(RepositoryMap::cluster)
                     .isEqualTo("shop");
@@ -86,11 +86,12 @@ final class MapWatchTest {
         assertThat(opened).hasValue(1);
 
         // The repository is read on another thread, and is not asked again before that has ended.
-        while (String.valueOf(watch.look().get(0).problem()).contains("for the first time")) {
+        while (String.valueOf(watch.look(Standings.of(List.of())).get(0).problem())
+                .contains("for the first time")) {
             Thread.yield();
         }
         now = now.plus(Duration.ofMinutes(2));
-        assertThat(watch.look()).hasSize(1);
+        assertThat(watch.look(Standings.of(List.of()))).hasSize(1);
         assertThat(opened).hasValue(2);
     }
 
@@ -100,7 +101,7 @@ final class MapWatchTest {
         awaitMap(watch);
 
         now = now.plus(Duration.ofMinutes(14));
-        assertThat(watch.look()).hasSize(1);
+        assertThat(watch.look(Standings.of(List.of()))).hasSize(1);
 
         assertThat(opened).hasValue(1);
     }
@@ -116,7 +117,7 @@ final class MapWatchTest {
                 clock,
                 Schedulers.immediate());
 
-        assertThat(watch.look()).singleElement().satisfies(map -> {
+        assertThat(watch.look(Standings.of(List.of()))).singleElement().satisfies(map -> {
             assertThat(map.map()).isNull();
             assertThat(map.problem()).contains("is being read for the first time");
         });

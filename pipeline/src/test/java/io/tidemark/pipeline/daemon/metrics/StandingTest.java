@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.json.Json;
 import java.util.List;
@@ -77,7 +78,22 @@ final class StandingTest {
     @Test
     void repositoryThatWasNeverRead_showsNothingAboutBackups() {
         Standing.Repository fresh = new Standing.Repository(
-                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1, null);
+                "local",
+                Requirement.REQUIRED,
+                0,
+                0,
+                null,
+                Map.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                0,
+                -1,
+                null,
+                Production.NONE,
+                null);
 
         assertThat(Standings.of(List.of(fresh)).text()).noneMatch(line -> line.contains("backups"));
         assertThat(Sample.of(Standings.of(List.of(fresh))))

@@ -4,13 +4,14 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,6 +33,7 @@ final class Standings {
             null,
             new Rehearsal.Measured(600_000, 42_000L, GIB, 500_000, GIB, 90_000),
             3,
+            null,
             null);
     private static final Rehearsals REHEARSALS = new Rehearsals(PASSED, PASSED, NOW);
 
@@ -83,12 +85,13 @@ final class Standings {
     }
 
     static Standing.Repository repository(String name, Requirement requirement, String problem, long freeBytes) {
-        Span span = new Span(
+        RecoveryWindow span = new RecoveryWindow(
                 SYSTEM,
                 2,
                 NOW.minusSeconds(86_400),
                 NOW.minusSeconds(7 * 86_400),
                 NOW.minusSeconds(60),
+                NOW.minusSeconds(50),
                 List.of(),
                 WalSegmentName.parse("000000010000000000000008"),
                 WalSegmentSize.DEFAULT,
@@ -107,6 +110,8 @@ final class Standings {
                 span,
                 problem == null ? 0 : 4,
                 freeBytes,
-                problem == null ? REHEARSALS : null);
+                problem == null ? REHEARSALS : null,
+                Production.NONE,
+                null);
     }
 }

@@ -326,7 +326,7 @@ final class KeyAuditTest {
 
         assertThat(system.hasKeys()).isFalse();
         assertThat(system.doubts()).as("no object was opened").isEmpty();
-        assertThat(one(new KeyAudit().brief(planted.repository).collectList())).isEmpty();
+        assertThat(planted.brief()).isEmpty();
     }
 
     @Test
@@ -343,7 +343,8 @@ final class KeyAuditTest {
         planted.asFound(9, NODE, capture, LATE);
         Backup whole = system().backups().get(0);
 
-        AuditedSystem brief = one(new KeyAudit().brief(planted.repository).single());
+        assertThat(planted.brief()).hasSize(1);
+        AuditedSystem brief = planted.brief().get(0);
         AuditedSystem alone = one(new KeyAudit().backup(planted.repository, label));
 
         assertThat(brief.backups().get(0).needs()).isEqualTo(whole.needs()).hasSize(1);

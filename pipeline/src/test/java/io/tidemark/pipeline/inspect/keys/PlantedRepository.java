@@ -84,7 +84,7 @@ public final class PlantedRepository implements AutoCloseable {
 
     /** Returns the result of a brief audit. */
     public List<AuditedSystem> brief() {
-        return one(new KeyAudit().brief(repository).collectList());
+        return new KeyAudit().brief(repository, info());
     }
 
     /** Returns the inventory of the repository. */

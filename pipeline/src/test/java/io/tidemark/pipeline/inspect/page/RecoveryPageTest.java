@@ -130,8 +130,7 @@ final class RecoveryPageTest {
     void repositoryThatCannotBeRead_saysWhy_andAnEmptyOneThatItIsEmpty() throws Exception {
         Document page = parsed(RecoveryPage.file(List.of(
                 new RepositoryMap("shop", "nas", "tidemark", null, "cannot open \"nas\": <no such host>"),
-                new RepositoryMap(
-                        "shop", "s3", "tidemark", new RecoveryMap(SampleMap.NOW, List.of(), List.of()), null))));
+                new RepositoryMap("shop", "s3", "tidemark", SampleMap.map(List.of(), null), null))));
 
         assertThat(texts(page, "p"))
                 .contains("cannot open \"nas\": <no such host>", "Nothing is archived or backed up yet.");
@@ -142,7 +141,8 @@ final class RecoveryPageTest {
     void failedRehearsal_isShownWithItsAge_andItsProblemStaysText() {
         RecoveryMap map = SampleMap.ofYears().map();
         Instant end = map.at().minusSeconds(3 * 3600);
-        Rehearsal failed = new Rehearsal(end, end, false, "db1", "the end", List.of(), null, null, 0, "<b>broken");
+        Rehearsal failed =
+                new Rehearsal(end, end, false, "db1", "the end", List.of(), null, null, 0, "<b>broken", null);
 
         String page = RecoveryPage.file(List.of(new RepositoryMap(
                 "shop",
@@ -154,7 +154,9 @@ final class RecoveryPageTest {
                         List.of(),
                         Map.of(),
                         new Rehearsals(failed, null, map.at()),
-                        List.of("a <i>pack is corrupt")),
+                        List.of("a <i>pack is corrupt"),
+                        map.production(),
+                        map.window()),
                 null)));
 
         assertThat(page)

@@ -54,12 +54,12 @@ final class MadeTimelines implements AutoCloseable {
     }
 
     RecoveryMap read() {
-        return RecoveryMapReader.whole(Clock.fixed(NOW, ZoneOffset.UTC)).of(archive.repository());
+        return RecoveryMapReader.whole(Clock.fixed(NOW, ZoneOffset.UTC)).of(archive.repository(), null);
     }
 
     RecoveryMap readNewest(long segments) {
         return RecoveryMapReader.recent(Clock.fixed(NOW, ZoneOffset.UTC), segments)
-                .of(archive.repository());
+                .of(archive.repository(), null);
     }
 
     /**

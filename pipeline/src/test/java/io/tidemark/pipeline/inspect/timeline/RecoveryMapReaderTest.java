@@ -86,7 +86,7 @@ final class RecoveryMapReaderTest {
         assertThat(two.spans()).containsExactly(new Span(at("14:05:00"), at("15:00:00")));
         assertThat(two.restorePoints()).isEmpty();
         assertThat(two.lastCommit()).isEqualTo(at("15:00:00"));
-        assertThat(map.unbrokenSince()).contains(at("12:30:00"));
+        assertThat(map.newest().map(Span::from)).contains(at("12:30:00"));
         assertThat(map.lastCommit()).contains(at("15:00:00"));
     }
 
@@ -102,7 +102,7 @@ final class RecoveryMapReaderTest {
             assertThat(lane.from()).isEqualTo(at("10:00:00"));
         });
         assertThat(map.newest()).isEmpty();
-        assertThat(map.unbrokenSince()).isEmpty();
+        assertThat(map.newest().map(Span::from)).isEmpty();
     }
 
     /** PostgreSQL can stop at a restore point by its name, even if no commit follows the one before it. */
@@ -150,7 +150,7 @@ final class RecoveryMapReaderTest {
                         List.of(new Span(at("16:30:00"), at("16:40:00"))));
         assertThat(map.lanes().get(1).fork())
                 .isEqualTo(new Fork(TimelineId.FIRST, fork, at("14:01:00"), at("16:30:00")));
-        assertThat(map.unbrokenSince()).contains(at("13:59:00"));
+        assertThat(map.newest().map(Span::from)).contains(at("13:59:00"));
     }
 
     @Test

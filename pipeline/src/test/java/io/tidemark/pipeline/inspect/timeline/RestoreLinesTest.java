@@ -58,7 +58,7 @@ final class RestoreLinesTest {
 
     @Test
     void clusterWithOneTimeline_needsNoNumber() {
-        RecoveryMap one = new RecoveryMap(map.at(), map.lanes().subList(0, 1), List.of());
+        RecoveryMap one = SampleMap.map(map.lanes().subList(0, 1), null);
 
         assertThat(new RestoreLines("tidemark --cluster shop", one)
                         .of(one.lanes().get(0))

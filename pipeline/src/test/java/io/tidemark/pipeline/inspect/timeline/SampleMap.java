@@ -7,6 +7,8 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Backup;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;
@@ -19,6 +21,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The map of a cluster over three weeks, with two promotions, a gap, five backups and a key rotation. */
 public final class SampleMap {
@@ -84,7 +88,12 @@ public final class SampleMap {
                     points,
                     List.of()));
         }
-        return new RepositoryMap("years", "s3", "tidemark", new RecoveryMap(NOW, lanes, List.of()), null);
+        return new RepositoryMap(
+                "years",
+                "s3",
+                "tidemark",
+                map(lanes, new Span(lanes.get(0).spans().get(0).from(), NOW)),
+                null);
     }
 
     /** @param points restore points on the first timeline */
@@ -115,7 +124,13 @@ public final class SampleMap {
                 cluster,
                 "nas",
                 "tidemark",
-                new RecoveryMap(NOW, List.of(first(points), second, third), List.of()),
+                map(
+                        List.of(first(points), second, third),
+                        new Span(at("08T02:15"), third.spans().get(0).until())),
                 null);
+    }
+
+    public static RecoveryMap map(List<Lane> lanes, @Nullable Span window) {
+        return new RecoveryMap(NOW, lanes, List.of(), Map.of(), Rehearsals.NONE, List.of(), Production.NONE, window);
     }
 }

@@ -83,7 +83,7 @@ final class CopiedHoldsTest {
     }
 
     private Fate fateIn(Repository repository) {
-        return Expiry.run(repository, Estate.keepLast(1, Duration.ofDays(7)), estate.writer(), RunMode.APPLY)
+        return Estate.expire(repository, Estate.keepLast(1, Duration.ofDays(7)), estate.writer(), RunMode.APPLY)
                 .backups()
                 .get(0)
                 .fate();

@@ -269,7 +269,7 @@ final class Estate {
     }
 
     ExpiryReport expire(RetentionPolicy policy, RunMode mode) {
-        return Expiry.run(repository, policy, writer(), mode);
+        return Estate.expire(repository, policy, writer(), mode);
     }
 
     /** Returns the numbers of the stored segments. */
@@ -285,5 +285,9 @@ final class Estate {
 
     boolean has(ObjectName name) {
         return store.names().contains(name.value());
+    }
+
+    static ExpiryReport expire(Repository repository, RetentionPolicy policy, MarkWriter writer, RunMode mode) {
+        return Expiry.run(repository, () -> RootInfo.of(repository), null, policy, writer, mode);
     }
 }

@@ -53,7 +53,7 @@ final class RaceTest {
 
         turns.add("expiry", () -> estate.expire(policy));
         turns.add("other expiry", () -> estate.expire(policy));
-        turns.add("expiry there", () -> Expiry.run(there, policy, estate.writer(), RunMode.APPLY));
+        turns.add("expiry there", () -> Estate.expire(there, policy, estate.writer(), RunMode.APPLY));
         turns.add("backup", () -> backup(estate));
         turns.add(
                 "copy",
@@ -65,7 +65,7 @@ final class RaceTest {
 
         assertThat(turns.run()).as("seed %s", seed).isEmpty();
         estate.expire(policy);
-        Expiry.run(there, policy, estate.writer(), RunMode.APPLY);
+        Estate.expire(there, policy, estate.writer(), RunMode.APPLY);
         assertThat(estate.has(ObjectNames.manifest(Estate.SYSTEM, first))).isFalse();
         assertWhole(estate.repository, seed);
         assertWhole(there, seed);

@@ -4,6 +4,8 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.TimelineHistory.Ancestor;
 import java.time.Duration;

@@ -19,6 +19,7 @@ final class TimeEstimateTest {
             null,
             new Rehearsal.Measured(700_000, null, 100 * GIB, 600_000, GIB, 60_000),
             1,
+            null,
             null);
 
     @Test

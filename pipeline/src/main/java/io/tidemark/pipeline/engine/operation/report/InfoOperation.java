@@ -11,6 +11,10 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -25,12 +29,12 @@ import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -43,13 +47,19 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
      * @param recoverable for each system, the moments to which it can be restored
      * @param packs for each system, the size of the packs that its kept backups name
      * @param keys pg_tde's keys; empty if they were not asked for
+     * @param production as all repositories together show it
      */
     public record Contents(
             RootInfo info,
             Map<SystemIdentifier, Recoverable> recoverable,
             Map<SystemIdentifier, LiveBytes.Total> packs,
             List<AuditedSystem> keys,
-            Rehearsals rehearsals) {}
+            Rehearsals rehearsals,
+            Production production) {
+        private Contents with(Production all) {
+            return new Contents(info, recoverable, packs, keys, rehearsals.only(all::isSubjectOf), all);
+        }
+    }
 
     /** Whether pg_tde's keys are looked at, which takes more requests. */
     public enum Keys {
@@ -70,32 +80,52 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
             @Nullable Instant lastCommit) {}
 
     public List<Answer<Contents>> contents(Keys keys) {
-        return repositories.stream()
-                .map(settings -> Answer.of(context, cluster, settings, opened -> Optional.of(contents(opened, keys))))
+        LocalSystem local = local();
+        List<SystemLife> lives = new ArrayList<>();
+        List<Answer<Contents>> answers = repositories.stream()
+                .map(settings -> Answer.of(
+                        context, cluster, settings, opened -> Optional.of(contents(opened, keys, local, lives))))
+                .toList();
+        Production production = Production.of(lives, local);
+        return answers.stream()
+                .map(one -> one.result() == null
+                        ? one
+                        : new Answer<>(
+                                one.repository(), one.location(), one.result().with(production), null))
                 .toList();
     }
 
-    private Contents contents(Repository opened, Keys keys) {
-        RootInfo info = RootInfo.of(opened);
-        Rehearsals rehearsals =
-                Rehearsals.ifAllowed(opened.objects(), context.clock().instant());
+    private @Nullable LocalSystem local() {
+        return context.asOf().isPresent() ? null : LocalSystem.in(cluster.dataDirectory());
+    }
+
+    /** @param lives gets those of this repository */
+    private Contents contents(Repository opened, Keys keys, @Nullable LocalSystem local, List<SystemLife> lives) {
+        RootInfo info = RootInfo.withPacks(opened);
+        List<SystemLife> own = new SystemLives(opened.objects(), info.systems()).read();
+        lives.addAll(own);
+        Production production = Production.of(own, local);
         Map<SystemIdentifier, LiveBytes.Total> packs = new HashMap<>();
+        Map<SystemIdentifier, Recoverable> moments = new HashMap<>();
         for (Inventory system : info.systems()) {
             packs.put(
                     system.system(),
-                    await(LiveBytes.of(
+                    system.headsWithPacks()
+                            .liveBytes(
                                     opened.objects(),
-                                    system.system(),
                                     system.keptBackups().stream()
                                             .map(Header::label)
-                                            .toList()))
+                                            .toList())
                             .total());
+            moments.put(system.system(), Recoverable.of(system));
         }
-        return await(Mono.zip(
-                sequential(() -> info.systems().stream()
-                        .collect(Collectors.toMap(Inventory::system, system -> Recoverable.of(opened, system)))),
-                keys == Keys.AUDITED ? new KeyAudit().brief(opened).collectList() : Mono.just(List.<AuditedSystem>of()),
-                (moments, audited) -> new Contents(info, moments, packs, audited, rehearsals)));
+        return new Contents(
+                info,
+                moments,
+                packs,
+                keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
+                Rehearsals.ifAllowed(opened.objects(), context.clock().instant(), production::isSubjectOf),
+                production);
     }
 
     /** Reports the backup from each repository that has it. Fails if none has. */
@@ -145,7 +175,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                         cluster,
                         settings,
                         opened -> Optional.of(
-                                RecoveryMapReader.whole(context.clock()).of(opened))))
+                                RecoveryMapReader.whole(context.clock()).of(opened, local()))))
                 .toList();
     }
 }

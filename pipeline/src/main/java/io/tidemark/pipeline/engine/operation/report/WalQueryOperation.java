@@ -1,7 +1,13 @@
 package io.tidemark.pipeline.engine.operation.report;
 
+import static io.tidemark.pipeline.control.Await.await;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.production.SystemLife;
+import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -21,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers questions about the archived WAL.
  *
- * @param system null for the newest cluster that has WAL
+ * @param system null for the one that was used last
  */
 public record WalQueryOperation(
         CommandContext context,
@@ -45,7 +51,7 @@ public record WalQueryOperation(
                     context,
                     cluster,
                     settings,
-                    opened -> LogSearch.of(opened, system).map(search -> {
+                    opened -> LogSearch.of(opened, system(opened)).map(search -> {
                         LogQuery.Found found = query.ask(search, context.cpu());
                         return new Searched(settings.name(), search.reach(), found);
                     }));
@@ -71,7 +77,7 @@ public record WalQueryOperation(
     /** Returns the missing WAL of each repository. A repository is asked when the stream comes to it. */
     public Stream<Answer<GapReport>> gaps() {
         return repositories.stream()
-                .map(settings -> Answer.of(context, cluster, settings, opened -> GapReport.of(opened, system)));
+                .map(settings -> Answer.of(context, cluster, settings, opened -> GapReport.of(opened, system(opened))));
     }
 
     /** Reads a segment from the first repository that has it. Fails if none has. */
@@ -87,5 +93,17 @@ public record WalQueryOperation(
                 .findFirst()
                 .orElseThrow(() -> new StoreFailed(
                         "no repository has the segment " + segment, "`tidemark info` lists the archived WAL"));
+    }
+
+    /** Returns null if there is only one system, so that the repository need not be listed. */
+    private @Nullable SystemIdentifier system(Repository opened) {
+        if (system != null || await(Systems.of(opened.store()).take(2).count()) < 2) {
+            return system;
+        }
+        return SystemLives.of(opened).production(null).systems().stream()
+                .filter(life -> life.stored() != null)
+                .reduce((earlier, later) -> later)
+                .map(SystemLife::system)
+                .orElse(null);
     }
 }

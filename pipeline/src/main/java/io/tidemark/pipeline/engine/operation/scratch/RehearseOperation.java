@@ -116,7 +116,8 @@ public final class RehearseOperation {
                     plan == null ? null : plan.backup(),
                     measured,
                     results.size(),
-                    failure == null ? null : problem(failure));
+                    failure == null ? null : problem(failure),
+                    plan == null ? null : plan.draft().system().system());
             List<String> recorded = new RehearsalRecorder(context, restore, audience)
                     .record(rehearsal, plan == null ? null : plan.source().name());
             return new Rehearsed(
@@ -197,6 +198,7 @@ public final class RehearseOperation {
 
     /** The end of the archived WAL must always be within reach. Any other target may simply not exist. */
     private RestorePlan plan(ScratchCopy copy, RestoreRequest request) {
+        restore.trustDataDirectory();
         try {
             return copy.plan(request);
         } catch (RuntimeException failure) {

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.maintenance.retention;
+package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -21,12 +21,12 @@ public record WalStretch(
         @Nullable BackupLabel backup) {
 
     /** Returns whether a file with the WAL from {@code start} to {@code end} (not included) contains any of it. */
-    boolean touches(Lsn start, Lsn end) {
+    public boolean touches(Lsn start, Lsn end) {
         return end.isAfter(from) && (to == null || !start.isAfter(to));
     }
 
     /** Returns the stretch without what its timeline wrote after the way to another timeline had left it. */
-    WalStretch onTheWayTo(KnownTimeline line) {
+    public WalStretch onTheWayTo(KnownTimeline line) {
         TimelineHistory history = line.history();
         return to != null || history == null
                 ? this

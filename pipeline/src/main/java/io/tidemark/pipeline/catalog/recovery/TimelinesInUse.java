@@ -1,22 +1,24 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.restore.RestoreSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timelines of a cluster that a restore to the newest moment may end on.
  *
- * @param lines the newest timeline that is not abandoned, and then those that were in use beside it
+ * @param latest the newest timeline that is not abandoned
+ * @param lines that one, and then those that were in use beside it; empty if there are none
  * @param parallel why each of the others is there; empty if a restore need not ask
  * @param abandoned the timelines that a person has abandoned
  * @param stillWritten for each abandoned timeline that was used afterwards, a sentence that says so
  */
 public record TimelinesInUse(
+        @Nullable TimelineId latest,
         List<Line> lines,
         List<ParallelTimelines.Parallel> parallel,
         SortedSet<TimelineId> abandoned,
@@ -24,10 +26,10 @@ public record TimelinesInUse(
 
     /** For a cluster that has only one timeline, or no backup. */
     public static final TimelinesInUse NO_CHOICE =
-            new TimelinesInUse(List.of(), List.of(), Collections.emptySortedSet(), List.of());
+            new TimelinesInUse(null, List.of(), List.of(), Collections.emptySortedSet(), List.of());
 
     /** A path through the timelines, and the period that a restore along it can reach. */
-    public record Line(TimelinePath path, RestoreSource.Span span) {}
+    public record Line(TimelinePath path, RecoveryWindow span) {}
 
     public TimelinesInUse {
         lines = List.copyOf(lines);
@@ -42,6 +44,6 @@ public record TimelinesInUse(
 
     /** Returns the newest timeline that is not abandoned; empty for {@link #NO_CHOICE}. */
     public Optional<TimelineId> newest() {
-        return lines.stream().findFirst().map(line -> line.path().timeline());
+        return Optional.ofNullable(latest);
     }
 }

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.maintenance.retention;
+package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -29,6 +29,6 @@ public record KnownTimeline(
 
     /** Whether a recovery from the backup can reach this timeline. */
     public boolean isReachedFrom(DatedBackup backup) {
-        return backup.system().equals(system) && RecoveryWindow.leadsTo(backup, this);
+        return backup.system().equals(system) && WindowNeeds.leadsTo(backup, this);
     }
 }

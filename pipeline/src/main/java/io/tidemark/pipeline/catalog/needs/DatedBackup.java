@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.maintenance.retention;
+package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -25,13 +25,13 @@ public record DatedBackup(
         Instant stopped,
         boolean held) {
     /** Sorts by time. Backups with the same time are sorted by their position in the WAL. */
-    static final Comparator<DatedBackup> BY_TIME = Comparator.comparing(DatedBackup::stopped)
+    public static final Comparator<DatedBackup> BY_TIME = Comparator.comparing(DatedBackup::stopped)
             .thenComparing(DatedBackup::timeline)
             .thenComparing(DatedBackup::stop)
             .thenComparing(DatedBackup::label);
 
     /** Sorts the backups of one system by their position in the WAL, without using clocks. */
-    static final Comparator<DatedBackup> BY_WAL = Comparator.comparing(DatedBackup::timeline)
+    public static final Comparator<DatedBackup> BY_WAL = Comparator.comparing(DatedBackup::timeline)
             .thenComparing(DatedBackup::stop)
             .thenComparing(DatedBackup::label);
 

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,6 +69,6 @@ final class TimelineStartTest {
         StoredHistory known = new StoredHistory(
                 TimelineHistory.parse(Wal.timeline(2), "1\t0/100100\tno recovery target specified\n"),
                 TestRepository.ARCHIVED);
-        return new TimelineStart(repository.source(), SYSTEM, new WalSegmentSize(MIB)).exactly(known);
+        return new TimelineStart(repository.source().objects(), SYSTEM, new WalSegmentSize(MIB)).exactly(known);
     }
 }

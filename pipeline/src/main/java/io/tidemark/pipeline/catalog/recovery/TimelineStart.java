@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.recovery;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static java.util.Objects.requireNonNull;
@@ -6,11 +6,11 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.SourceLost;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.Collections;
@@ -22,12 +22,12 @@ import java.util.Optional;
  * a few seconds later in most cases, but hours later if archiving had failed.
  */
 public final class TimelineStart {
-    private final RestoreSource source;
+    private final SealedObjects objects;
     private final SystemIdentifier system;
     private final WalSegmentSize size;
 
-    public TimelineStart(RestoreSource source, SystemIdentifier system, WalSegmentSize size) {
-        this.source = source;
+    public TimelineStart(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
+        this.objects = objects;
         this.system = system;
         this.size = size;
     }
@@ -44,9 +44,9 @@ public final class TimelineStart {
         TimelineId timeline = known.history().timeline();
         WalSegmentName segment =
                 WalSegmentName.of(timeline, known.parent().orElseThrow().end(), size);
-        return awaitOptional(new ArchivedLog(source.objects(), system, size)
+        return awaitOptional(new ArchivedLog(objects, system, size)
                         .of(segment)
-                        .onErrorComplete(SourceLost::isWhy))
+                        .onErrorComplete(Unreadable::isFromRepository))
                 .flatMap(found -> found.facts().newTimelines().stream()
                         .filter(begun -> begun.timeline().equals(timeline))
                         .findFirst())
@@ -70,7 +70,7 @@ public final class TimelineStart {
     /** Does the same for a timeline whose history file is not read yet. */
     public Optional<Instant> atTheLatest(TimelineId timeline) {
         return awaitOptional(
-                        StoredHistory.read(source.objects(), system, timeline).onErrorComplete(SourceLost::isWhy))
+                        StoredHistory.read(objects, system, timeline).onErrorComplete(Unreadable::isFromRepository))
                 .flatMap(this::atTheLatest);
     }
 }

@@ -1,8 +1,7 @@
-package io.tidemark.pipeline.maintenance.retention;
+package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.maintenance.retention.RetentionDecision.Branch;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.TimelineHistory.Ancestor;
 import java.time.Instant;
@@ -19,10 +18,11 @@ import org.jspecify.annotations.Nullable;
  * after a recovery to an earlier time, the same hour exists twice. So each timeline that was written to in the window needs a
  * backup from which its recovery can begin: the newest one from before the window whose WAL leads to this timeline.
  */
-final class RecoveryWindow {
+public final class WindowNeeds {
     private final Instant begin;
     private final List<DatedBackup> backups;
     private final List<KnownTimeline> timelines;
+    private final @Nullable SystemTimeline production;
 
     /**
      * The backups from which the moments of one timeline are recovered.
@@ -30,42 +30,65 @@ final class RecoveryWindow {
      * @param backups in the order of their WAL. Empty if no backup leads to the timeline; several if its history file is
      *     missing, because then nobody knows which of them does
      */
-    record Base(KnownTimeline timeline, List<DatedBackup> backups) {}
+    public record Base(KnownTimeline timeline, List<DatedBackup> backups) {}
 
-    /** @param backups in the order of time, without those whose time is in the future */
-    RecoveryWindow(Instant begin, List<DatedBackup> backups, List<KnownTimeline> timelines) {
+    /**
+     * @param backups in the order of time, without those whose time is in the future
+     * @param production where the latest state is; null if that is not known, and then more is kept
+     */
+    public WindowNeeds(
+            Instant begin,
+            List<DatedBackup> backups,
+            List<KnownTimeline> timelines,
+            @Nullable SystemTimeline production) {
+        this.production = production;
         this.begin = begin;
         this.backups = List.copyOf(backups);
-        TreeMap<Branch, KnownTimeline> all =
-                new TreeMap<>(Comparator.comparing(Branch::system).thenComparing(Branch::timeline));
+        TreeMap<SystemTimeline, KnownTimeline> all =
+                new TreeMap<>(Comparator.comparing(SystemTimeline::system).thenComparing(SystemTimeline::timeline));
         for (DatedBackup backup : backups) {
-            Branch branch = new Branch(backup.system(), backup.timeline());
+            SystemTimeline branch = new SystemTimeline(backup.system(), backup.timeline());
             all.put(branch, new KnownTimeline(backup.system(), backup.timeline(), null, null));
         }
-        timelines.forEach(timeline -> all.put(new Branch(timeline.system(), timeline.timeline()), timeline));
+        timelines.forEach(timeline -> all.put(new SystemTimeline(timeline.system(), timeline.timeline()), timeline));
         this.timelines = List.copyOf(all.values());
     }
 
     /** Returns the result for each timeline that was written to in the window. */
-    List<Base> bases() {
+    public List<Base> bases() {
         return timelines.stream().filter(this::isInWindow).map(this::base).toList();
     }
 
     private boolean isInWindow(KnownTimeline timeline) {
-        if (backups.stream().anyMatch(backup -> isOn(backup, timeline) && isAfterBegin(backup))) {
-            return true;
-        }
-        Optional<DatedBackup> before = last(backups.stream().filter(backup -> !isAfterBegin(backup)));
-        if (before.filter(backup -> isOn(backup, timeline)).isPresent()) {
+        if (new SystemTimeline(timeline.system(), timeline.timeline()).equals(production)
+                || backups.stream().anyMatch(backup -> isOn(backup, timeline) && isAfterBegin(backup))) {
             return true;
         }
         Instant written = timeline.lastWritten();
+        if (production != null && written != null && !production.system().equals(timeline.system())) {
+            // No recovery leads from an earlier system to production.
+            return !written.isBefore(begin);
+        }
+        Optional<DatedBackup> before = last(backups.stream()
+                .filter(backup -> !isAfterBegin(backup)
+                        && (production == null
+                                || !production.system().equals(timeline.system())
+                                || backup.system().equals(timeline.system()))));
+        if (before.filter(backup -> isOn(backup, timeline)).isPresent()) {
+            return true;
+        }
         if (written != null) {
             // If nothing was written since the beginning of the window, the window begins with the timeline that was
             // written last.
-            return written.isAfter(begin) || isLastBeforeBegin(written);
+            return written.isAfter(begin) || isLastBeforeBegin(written) && !isLeft(written, before);
         }
         return mayGoOn(timeline, before);
+    }
+
+    /** Whether a backup on another timeline shows that the cluster had gone on elsewhere before the window began. */
+    private boolean isLeft(Instant written, Optional<DatedBackup> before) {
+        return production != null
+                && before.filter(backup -> backup.stopped().isAfter(written)).isPresent();
     }
 
     private boolean isLastBeforeBegin(Instant written) {
@@ -129,7 +152,7 @@ final class RecoveryWindow {
     }
 
     /** Returns the WAL from the first backup to the newest moment of the timeline. */
-    static List<WalStretch> wal(Base base) {
+    public static List<WalStretch> wal(Base base) {
         KnownTimeline timeline = base.timeline();
         DatedBackup first = base.backups().isEmpty() ? null : base.backups().get(0);
         List<WalStretch> wal = new ArrayList<>();

@@ -1,11 +1,10 @@
-package io.tidemark.pipeline.restore.history;
-
-import static io.tidemark.pipeline.control.Await.await;
+package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogSpan;
@@ -14,9 +13,6 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.branch.BranchUndecided;
-import io.tidemark.pipeline.restore.time.TargetTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -33,8 +30,9 @@ import java.util.stream.Collectors;
  */
 public final class ParallelTimelines {
 
-    private final RestoreSource source;
-    private final Restorable system;
+    private final SealedObjects objects;
+    private final SystemIdentifier system;
+    private final Function<TimelineId, Optional<Instant>> unarchived;
     private final Timelines timelines;
     private final List<Header> backups;
 
@@ -54,16 +52,22 @@ public final class ParallelTimelines {
         }
     }
 
-    public ParallelTimelines(RestoreSource source, Restorable system, Timelines timelines, List<Header> backups) {
-        this.source = source;
+    /** @param unarchived returns the last commit of a timeline that only the cluster has which a restore replaces */
+    public ParallelTimelines(
+            SealedObjects objects,
+            SystemIdentifier system,
+            RecoveryModel model,
+            Function<TimelineId, Optional<Instant>> unarchived) {
+        this.objects = objects;
         this.system = system;
-        this.timelines = timelines;
-        this.backups = List.copyOf(backups);
+        this.unarchived = unarchived;
+        this.timelines = model.timelines();
+        this.backups = model.backups();
     }
 
     /** Returns the timelines that were in use beside a path, oldest first. Abandoned ones are left out. */
     List<Parallel> beside(TimelinePath path) {
-        TimelineStart start = new TimelineStart(source, system.system(), timelines.size());
+        TimelineStart start = new TimelineStart(objects, system, timelines.size());
         List<Parallel> found = new ArrayList<>();
         for (TimelineId timeline : new TreeSet<>(timelines.forksFrom(path))) {
             path.after(timeline)
@@ -115,8 +119,8 @@ public final class ParallelTimelines {
 
     /** Returns what shows that a timeline was in use after a time, beside the path. Empty if nothing does. */
     Optional<String> useAfter(TimelinePath path, TimelineId timeline, Instant time) {
-        return system.unarchived()
-                .lastCommit(timeline)
+        return unarchived
+                .apply(timeline)
                 .filter(time::isBefore)
                 .map(last -> "the old cluster's last commit is from " + TargetTime.setting(last))
                 .or(() -> timelines
@@ -133,16 +137,15 @@ public final class ParallelTimelines {
 
     /** True also if that is not known. */
     private boolean isArchivedAfter(WalSegmentName segment, Instant time) {
-        return await(new StoredSegments(source.objects(), system.system())
-                .withStreamed(timelines.size())
-                .find(segment)
-                .flatMap(form -> new CatalogReader(source).written(form.name().objectName()))
+        return new WalTimes(objects, system, timelines.size())
+                .facts(segment)
+                .flatMap(WalTimes::written)
                 .map(time::isBefore)
-                .onErrorReturn(Unreadable::isAboutOneObject, true));
+                .orElse(true);
     }
 
     private Optional<String> commitAfter(LogSpan span, Instant time) {
-        ArchivedLog log = new ArchivedLog(source.objects(), system.system(), timelines.size());
+        ArchivedLog log = new ArchivedLog(objects, system, timelines.size());
         Map.Entry<WalSegmentName, Instant> last = Commits.last(log, span).orElse(Map.entry(span.first(), Instant.MIN));
         if (last.getValue().isAfter(time)) {
             return Optional.of("its last commit is from " + TargetTime.setting(last.getValue()));

@@ -1,13 +1,14 @@
-package io.tidemark.pipeline.restore.history;
+package io.tidemark.pipeline.catalog.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.restore.Backups;
-import io.tidemark.pipeline.restore.RestoreSource.Span;
 import io.tidemark.pipeline.restore.TestBackup;
 import io.tidemark.pipeline.restore.TestRepository;
 import io.tidemark.pipeline.restore.Wal;
@@ -16,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The period to which a repository can restore a cluster, as monitoring shows it. */
-final class SpanSearchTest {
+final class RecoveryReaderTest {
     private static final Instant FIRST = Instant.parse("2026-11-20T02:00:00Z");
     private static final Instant SECOND = Instant.parse("2026-11-27T02:00:00Z");
     private static final Instant LATER = Instant.parse("2026-11-28T09:30:00Z");
@@ -43,8 +44,8 @@ final class SpanSearchTest {
                 LATER);
     }
 
-    private Span span() {
-        return SpanSearch.spanOf(repository.source(), null).orElseThrow();
+    private RecoveryWindow span() {
+        return new RecoveryReader(new Inventory(repository.source().objects(), Backups.SYSTEM)).window();
     }
 
     @Test
@@ -53,12 +54,13 @@ final class SpanSearchTest {
         repository.wal(1, 3, 7);
         archivedLater(1, 8);
 
-        Span span = span();
+        RecoveryWindow span = span();
 
         assertThat(span.backups()).isEqualTo(2);
         assertThat(span.lastBackup()).isEqualTo(SECOND);
         assertThat(span.from()).isEqualTo(FIRST);
-        assertThat(span.until()).isEqualTo(LATER);
+        assertThat(span.archived()).isEqualTo(LATER);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
         assertThat(span.gaps()).isZero();
         assertThat(span.newestWal()).isEqualTo(Wal.segment(1, 8));
     }
@@ -69,9 +71,10 @@ final class SpanSearchTest {
         repository.wal(1, 3, 7);
         archivedLater(1, 9);
 
-        Span span = span();
+        RecoveryWindow span = span();
 
-        assertThat(span.until()).isEqualTo(TestRepository.ARCHIVED);
+        assertThat(span.archived()).isEqualTo(TestRepository.ARCHIVED);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
         assertThat(span.gaps()).isEqualTo(1);
         assertThat(span.newestWal()).isEqualTo(Wal.segment(1, 9));
     }
@@ -89,7 +92,7 @@ final class SpanSearchTest {
         backups();
         repository.wal(1, 3, 5);
 
-        Span span = span();
+        RecoveryWindow span = span();
 
         assertThat(span.backups()).isEqualTo(1);
         assertThat(span.lastBackup()).isEqualTo(FIRST);
@@ -104,10 +107,11 @@ final class SpanSearchTest {
                 .wal(2, 7, 8);
         archivedLater(2, 9);
 
-        Span span = span();
+        RecoveryWindow span = span();
 
         assertThat(span.from()).isEqualTo(FIRST);
-        assertThat(span.until()).isEqualTo(LATER);
+        assertThat(span.archived()).isEqualTo(LATER);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
     }
 
     @Test
@@ -124,7 +128,7 @@ final class SpanSearchTest {
     void walWithoutABackup_canRestoreNothing() {
         repository.wal(1, 3, 4);
 
-        Span span = span();
+        RecoveryWindow span = span();
 
         assertThat(span.lastBackup()).isNull();
         assertThat(span.until()).isNull();
@@ -133,6 +137,7 @@ final class SpanSearchTest {
 
     @Test
     void emptyRepository_hasNoSpan() {
-        assertThat(SpanSearch.spanOf(repository.source(), null)).isEmpty();
+        assertThat(new RepeatedLook().at(repository.opened(), null, LATER).window())
+                .isNull();
     }
 }

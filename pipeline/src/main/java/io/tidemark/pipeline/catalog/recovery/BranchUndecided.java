@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.restore.branch;
+package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 

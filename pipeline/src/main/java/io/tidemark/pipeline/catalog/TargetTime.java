@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.restore.time;
+package io.tidemark.pipeline.catalog;
 
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,0 +1,198 @@
+package io.tidemark.pipeline.catalog.heads;
+
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.sinks.ObjectMissing;
+import io.tidemark.sinks.ObjectName;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * What the manifests of one system say before their files: header, packs and captures. The listing decides which manifests exist. The
+ * index only spares reading those that are listed with the same size and date as before. A caller that deletes something, or reports
+ * it as missing, reads the manifests concerned itself.
+ */
+public final class BackupHeads {
+    private static final int AT_ONCE = 8;
+
+    /** The index is written again when it lacks so many backups. Systems with fewer have none. */
+    private static final int MOST_NEW = 4;
+
+    private final SystemIdentifier system;
+    private final Depth depth;
+    private final PackTable table;
+    private final SortedMap<BackupLabel, Head> heads;
+    private final Set<BackupLabel> cached;
+    private final Map<BackupLabel, RuntimeException> failures = new ConcurrentHashMap<>();
+
+    public enum Depth {
+        /** Headers and captures. Memory grows only with the number of backups, as the daemon needs it. */
+        HEADERS,
+        /** Also the packs, which take about 100 bytes each. */
+        PACKS
+    }
+
+    private BackupHeads(SystemIdentifier system, Depth depth, HeadIndex.Content known) {
+        this.system = system;
+        this.depth = depth;
+        this.table = known.table();
+        this.heads = known.heads();
+        this.cached = Set.copyOf(heads.keySet());
+    }
+
+    /**
+     * Reads the heads. Fails with the store's errors, but not because of one manifest.
+     *
+     * @param listed for each manifest, a text that changes if its object is replaced
+     */
+    public static BackupHeads read(
+            SealedObjects objects, SystemIdentifier system, SortedMap<BackupLabel, String> listed, Depth depth) {
+        HeadIndex.Content known =
+                listed.size() <= MOST_NEW ? HeadIndex.Content.empty() : new HeadIndex(objects, system, depth).read();
+        // The newest manifest is always read, because most restores depend on it.
+        known.heads()
+                .entrySet()
+                .removeIf(one -> !one.getValue().version().equals(listed.get(one.getKey()))
+                        || one.getKey().equals(listed.lastKey()));
+        BackupHeads all = new BackupHeads(system, depth, known);
+        awaitEach(
+                Flux.fromIterable(listed.keySet())
+                        .filter(label -> !all.isCached(label))
+                        .transform(sideBySideInOrder(
+                                label -> all.readLines(objects, label).map(lines -> Map.entry(label, lines)),
+                                AT_ONCE,
+                                1)),
+                read -> all.add(read.getKey(), requireNonNull(listed.get(read.getKey())), read.getValue()));
+        return all;
+    }
+
+    private Mono<List<ManifestLine>> readLines(SealedObjects objects, BackupLabel label) {
+        ObjectName name = ObjectNames.manifest(system, label);
+        return ManifestReader.head(objects.file(name), name.value())
+                .filter(line -> depth == Depth.PACKS || !(line instanceof Pack))
+                .collectList()
+                .onErrorResume(
+                        Unreadable::isAboutOneObject,
+                        why -> Mono.fromRunnable(() -> failures.put(label, (RuntimeException) why)));
+    }
+
+    private void add(BackupLabel label, String version, List<ManifestLine> lines) {
+        heads.put(
+                label,
+                new Head(
+                        version,
+                        lines.get(0),
+                        only(ManifestLine.Capture.class, lines),
+                        table.add(only(Pack.class, lines)),
+                        null));
+    }
+
+    private static <T> List<T> only(Class<T> kind, List<ManifestLine> lines) {
+        return lines.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** Whether the index has answered for this manifest. */
+    public boolean isCached(BackupLabel label) {
+        return cached.contains(label);
+    }
+
+    /** Returns the header, or the line of an abandoned backup. Throws what reading the manifest has thrown, as the next two methods do. */
+    public ManifestLine first(BackupLabel label) {
+        return head(label).first();
+    }
+
+    public List<ManifestLine.Capture> captures(BackupLabel label) {
+        return head(label).captures();
+    }
+
+    /** Returns the packs that a manifest names, those of earlier backups included. */
+    public List<Pack> packs(BackupLabel label) {
+        if (depth != Depth.PACKS) {
+            throw new IllegalStateException("the packs of backup " + label + " were not read");
+        }
+        return table.at(head(label).packs());
+    }
+
+    private Head head(BackupLabel label) {
+        Head head = heads.get(label);
+        if (head == null) {
+            throw requireNonNull(failures.get(label), label.value());
+        }
+        return head;
+    }
+
+    /** Returns what some backups need of their packs together. */
+    public LiveBytes liveBytes(SealedObjects objects, List<BackupLabel> labels) {
+        LiveBytes all = new LiveBytes();
+        awaitEach(live(objects, labels), one -> all.add(one.getValue(), packs(one.getKey())));
+        return all;
+    }
+
+    private Flux<Map.Entry<BackupLabel, String>> live(SealedObjects objects, Collection<BackupLabel> labels) {
+        return Flux.fromIterable(labels)
+                .transform(sideBySideInOrder(
+                        label -> Mono.justOrEmpty(head(label).live())
+                                .switchIfEmpty(objects.facts(ObjectNames.manifest(system, label))
+                                        .map(LiveBytes::fact))
+                                .map(fact -> Map.entry(label, fact))
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        AT_ONCE,
+                        1));
+    }
+
+    /** Writes the index again if enough backups are new. Fails with the store's errors. */
+    public void keep(SealedObjects objects, Instant now) {
+        if (heads.size() - cached.size() <= MOST_NEW) {
+            return;
+        }
+        HeadIndex.Content headers = HeadIndex.Content.empty();
+        heads.forEach((label, head) -> headers.heads().put(label, head.with(List.of(), null)));
+        new HeadIndex(objects, system, Depth.HEADERS).replace(headers, now);
+        HeadIndex.Content packs = HeadIndex.Content.empty();
+        awaitEach(
+                live(objects, heads.keySet()),
+                one -> packs.heads()
+                        .put(
+                                one.getKey(),
+                                head(one.getKey()).with(packs.table().add(packs(one.getKey())), one.getValue())));
+        new HeadIndex(objects, system, Depth.PACKS).replace(packs, now);
+    }
+
+    /** Reads a manifest for which the index has answered. Fails if it cannot be read, or says something else. */
+    public void confirm(SealedObjects objects, BackupLabel label) {
+        if (!isCached(label)) {
+            return;
+        }
+        ObjectName name = ObjectNames.manifest(system, label);
+        // Another expiry may have deleted it meanwhile.
+        List<ManifestLine> lines =
+                awaitList(ManifestReader.head(objects.file(name), name.value()).onErrorComplete(ObjectMissing.class));
+        if (!lines.isEmpty()
+                && (!lines.get(0).equals(first(label))
+                        || depth == Depth.PACKS && !only(Pack.class, lines).equals(packs(label)))) {
+            throw new IntegrityFailed(
+                    "the index says something else about backup " + label + " than its manifest",
+                    "delete the objects below index/backups/ in the repository; they are only a cache");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.tidemark.pipeline.catalog.heads;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.JsonLines;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SmallDocuments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
+import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.ObjectName;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The cache of {@link BackupHeads} below {@code index/backups/}. An object that cannot be read counts as missing. docs/FORMAT.md describes it. */
+record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Depth depth) {
+    private static final int MAX_BYTES = 64 << 20;
+    private static final int PACKS_IN_LINE = 4096;
+
+    record Content(PackTable table, SortedMap<BackupLabel, Head> heads) {
+        static Content empty() {
+            return new Content(new PackTable(), new TreeMap<>());
+        }
+    }
+
+    private String prefix() {
+        return ObjectNames.index("backups/" + system + "/" + depth.name().toLowerCase(Locale.ROOT))
+                        .value() + "/";
+    }
+
+    private List<ObjectName> names() {
+        return awaitList(objects.names(prefix())
+                .filter(name -> name.value().substring(prefix().length()).matches("[0-9]{8}"))
+                .onErrorComplete(AccessRefused.class));
+    }
+
+    Content read() {
+        List<ObjectName> names = names();
+        try {
+            return names.isEmpty()
+                    ? Content.empty()
+                    : awaitOptional(objects.exactly()
+                                    .file(names.get(names.size() - 1), MAX_BYTES, facts -> {})
+                                    .as(Buffers::bytes)
+                                    .onErrorComplete(
+                                            why -> why instanceof AccessRefused || Unreadable.isAboutOneObject(why)))
+                            .map(HeadIndex::parse)
+                            .orElseGet(Content::empty);
+        } catch (IllegalArgumentException unusable) {
+            return Content.empty();
+        }
+    }
+
+    /** Stores a new object, and deletes the older ones. Fails with the store's errors. */
+    void replace(Content content, Instant now) {
+        List<ObjectName> older = names();
+        int last = older.isEmpty()
+                ? 0
+                : Integer.parseInt(older.get(older.size() - 1).value().substring(prefix().length()));
+        ObjectName name = ObjectName.of(prefix() + String.format(Locale.ROOT, "%08d", (last + 1) % 100_000_000));
+        byte[] text = text(content);
+        if (text.length <= MAX_BYTES && await(SmallDocuments.put(objects, name, "index", text, now))) {
+            older.forEach(old -> awaitDone(objects.forget(old)));
+        }
+    }
+
+    private static Content parse(byte[] text) {
+        Content content = Content.empty();
+        new String(text, StandardCharsets.UTF_8).lines().forEach(line -> {
+            JsonFields json = JsonFields.parse("the index of backups", StandardCharsets.UTF_8.encode(line));
+            BackupLabel label = json.parsed("label", BackupLabel::new);
+            if (json.has("table")) {
+                content.table()
+                        .add(json.rows("table", 2).stream()
+                                .map(row -> new Pack((int) row[0], label, row[1]))
+                                .toList());
+            } else {
+                content.heads().put(label, head(json, content.table().all().size()));
+            }
+        });
+        return content;
+    }
+
+    private static Head head(JsonFields json, int packs) {
+        List<long[]> ranges = json.rows("packs", 2);
+        List<ManifestLine> captures = json.texts("captures", ManifestReader::line);
+        if (ranges.stream().anyMatch(row -> row[0] < 0 || row[1] < row[0] || row[1] > packs)
+                || !captures.stream().allMatch(ManifestLine.Capture.class::isInstance)) {
+            throw new IllegalArgumentException("a backup names something that is not a pack or a capture");
+        }
+        return new Head(
+                json.text("version"),
+                json.parsed("first", ManifestReader::line),
+                captures.stream().map(ManifestLine.Capture.class::cast).toList(),
+                ranges.stream()
+                        .map(row -> new PackTable.Range((int) row[0], (int) row[1]))
+                        .toList(),
+                json.textOrNull("live"));
+    }
+
+    private static byte[] text(Content content) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        List<Pack> packs = content.table().all();
+        int first = 0;
+        for (int end = 1; end <= packs.size(); end++) {
+            if (end == packs.size()
+                    || end - first == PACKS_IN_LINE
+                    || !packs.get(end).label().equals(packs.get(first).label())) {
+                text.writeBytes(line(packs.subList(first, end)));
+                first = end;
+            }
+        }
+        content.heads().forEach((label, head) -> text.writeBytes(line(label, head)));
+        return text.toByteArray();
+    }
+
+    private static byte[] line(List<Pack> packs) {
+        return JsonLines.line(out -> {
+            out.name("label").value(packs.get(0).label().value()).name("table").beginArray();
+            for (Pack pack : packs) {
+                out.beginArray().value(pack.number()).value(pack.objectLength()).endArray();
+            }
+            out.endArray();
+        });
+    }
+
+    private static byte[] line(BackupLabel label, Head head) {
+        return JsonLines.line(out -> {
+            out.name("label").value(label.value()).name("version").value(head.version());
+            out.name("first").value(copyOf(head.first())).name("captures").beginArray();
+            for (ManifestLine capture : head.captures()) {
+                out.value(copyOf(capture));
+            }
+            out.endArray().name("packs").beginArray();
+            for (PackTable.Range range : head.packs()) {
+                out.beginArray().value(range.first()).value(range.end()).endArray();
+            }
+            out.endArray().name("live").value(head.live());
+        });
+    }
+
+    private static String copyOf(ManifestLine line) {
+        return new String(ManifestLineWriter.write(line), StandardCharsets.UTF_8).strip();
+    }
+}

@@ -1,0 +1,125 @@
+package io.tidemark.pipeline.catalog.recovery;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Says where a recovery of one system can go, from its backups and the names of its WAL. It does no I/O. */
+public record RecoveryModel(Timelines timelines, List<Header> backups) {
+    public RecoveryModel {
+        backups = List.copyOf(backups);
+    }
+
+    /**
+     * How far a recovery gets along one path.
+     *
+     * @param whole the backups on the path that have the WAL which they need themselves, in the order of the WAL
+     * @param leading those of them from which no WAL is missing up to the last one; at least that one
+     * @param wal from the last backup on
+     */
+    record Reach(List<Header> whole, List<Header> leading, WalReach wal) {}
+
+    /** Returns the same model without what is corrupt. */
+    public RecoveryModel without(KnownDamage damage) {
+        return new RecoveryModel(
+                timelines.with(damage.replayable(timelines.wal(), timelines.size())), damage.sound(backups));
+    }
+
+    /**
+     * Returns the way to the latest state: to the newest timeline that is not abandoned and that a backup leads to.
+     *
+     * @throws RefusedForSafety if there is none
+     * @throws IntegrityFailed as {@link #requireHistories} says
+     */
+    public TimelinePath newest() {
+        TimelinePath newest = timelines.newestFirst().stream()
+                .filter(timeline -> !timelines.isAbandoned(timeline))
+                .flatMap(timeline -> timelines.path(timeline).stream())
+                .filter(path -> backups.stream().anyMatch(path::contains))
+                .findFirst()
+                .orElseThrow(() -> new RefusedForSafety(
+                        "no backup can reach the target", "timelines: " + String.join("; ", timelines.lines())));
+        requireHistories(newest);
+        return newest;
+    }
+
+    /** Fails if the history file of a newer timeline is missing. Nobody knows then where that timeline began, and the target may lie on it. */
+    public void requireHistories(TimelinePath path) {
+        for (TimelineId timeline : timelines.withoutHistory()) {
+            if (timeline.compareTo(path.timeline()) > 0) {
+                throw missingHistory(timeline);
+            }
+        }
+    }
+
+    public IntegrityFailed missingHistory(TimelineId timeline) {
+        return new IntegrityFailed(
+                "missing: the history file of timeline " + timeline.number() + " (" + timeline + ".history)",
+                "known timelines: " + numbers(timelines.newestFirst()) + "; one of them is chosen with --timeline");
+    }
+
+    /** Returns a text such as {@code 1, 2, 4}. */
+    public static String numbers(List<TimelineId> timelines) {
+        return timelines.stream()
+                .sorted()
+                .map(timeline -> Long.toString(timeline.number()))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Empty if no backup on the path can be restored. */
+    Optional<Reach> reach(TimelinePath path) {
+        Map<Header, Lsn> ends = new HashMap<>();
+        backups.stream()
+                .filter(path::contains)
+                .forEach(backup -> ends.put(backup, WalReach.unbroken(path, backup, timelines.wal())));
+        List<Header> whole = backups.stream()
+                .filter(backup -> ends.containsKey(backup) && timelines.isWhole(backup, path))
+                .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
+                .toList();
+        if (whole.isEmpty()) {
+            return Optional.empty();
+        }
+        Header last = whole.get(whole.size() - 1);
+        return Optional.of(new Reach(
+                whole,
+                whole.stream()
+                        .filter(backup -> Objects.equals(ends.get(backup), ends.get(last)))
+                        .toList(),
+                timelines.reach(path, last.redo())));
+    }
+
+    /**
+     * Returns the backup that ends first of those from which replay reaches a position on a timeline; empty if there is none. It may lie on an ancestor.
+     *
+     * @param needed the WAL before this position must be there. It is before {@code position} if another timeline has a copy of the rest
+     */
+    public Optional<Header> firstReaching(TimelineId timeline, Lsn position, Lsn needed) {
+        TimelinePath path = timelines.path(timeline).orElseGet(() -> TimelinePath.of(TimelineHistory.none(timeline)));
+        return backups.stream()
+                .filter(backup -> path.contains(backup)
+                        && !backup.stop().lsn().isAfter(position)
+                        && timelines.replays(backup, path, needed))
+                // PostgreSQL asks for the history file of every timeline on the way.
+                .filter(backup -> path.legs().stream()
+                        .map(TimelinePath.Leg::timeline)
+                        .allMatch(on -> on.compareTo(backup.timeline()) <= 0
+                                || timelines.known(on).isPresent()))
+                .min(Comparator.comparing((Header backup) -> backup.stop().lsn())
+                        .thenComparing(Header::timeline)
+                        .thenComparing(Header::label));
+    }
+}

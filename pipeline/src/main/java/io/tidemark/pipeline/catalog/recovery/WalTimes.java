@@ -1,0 +1,76 @@
+package io.tidemark.pipeline.catalog.recovery;
+
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.sinks.InTurn.inTurn;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.Commits;
+import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.SegmentEnding;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Reads when the WAL of one system was written. What cannot be read or decrypted is skipped. */
+public record WalTimes(ArchivedLog log) {
+    public WalTimes(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
+        this(new ArchivedLog(objects, system, size));
+    }
+
+    /** Returns the metadata of a segment in any form. */
+    public Optional<Facts> facts(WalSegmentName segment) {
+        return awaitOptional(new StoredSegments(log.objects(), log.system())
+                .withStreamed(log.segmentSize())
+                .find(segment)
+                .map(StoredSegments.Form::facts)
+                .onErrorComplete(Unreadable::isAboutOneObject));
+    }
+
+    public static Optional<Instant> written(Facts facts) {
+        return facts.text("written").map(UtcTime::parse);
+    }
+
+    /** Returns when a segment ended, or else when it was archived. */
+    Optional<Instant> ended(WalSegmentName segment) {
+        return facts(segment)
+                .flatMap(facts -> SegmentEnding.completeUntil(facts).or(() -> written(facts)));
+    }
+
+    /** @param way the spans of one path, the oldest first */
+    public Optional<Instant> lastCommit(List<LogSpan> way) {
+        return last(way, facts -> List.of());
+    }
+
+    Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
+        return last(way, LogFacts::restorePoints);
+    }
+
+    private Optional<Instant> last(List<LogSpan> way, Function<LogFacts, List<LogFacts.RestorePoint>> points) {
+        return awaitOptional(log.backwards(
+                        way,
+                        facts -> Commits.mayBeIn(facts) || !points.apply(facts).isEmpty())
+                .transform(inTurn(
+                        found -> Flux.fromIterable(points.apply(found.facts()))
+                                .map(LogFacts.RestorePoint::time)
+                                .concatWith(
+                                        Commits.mayBeIn(found.facts())
+                                                ? Commits.latestIfReadable(log, found)
+                                                : Mono.empty())
+                                .reduce(BinaryOperator.maxBy(Instant::compareTo)),
+                        1))
+                .next());
+    }
+}

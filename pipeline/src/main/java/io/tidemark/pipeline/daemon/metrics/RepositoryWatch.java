@@ -1,0 +1,50 @@
+package io.tidemark.pipeline.daemon.metrics;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.log.IndexKeeper;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.RepeatedLook;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.sinks.StoreException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out what one repository can restore, and adds the WAL that this process has archived to its index. For one thread at a time. */
+final class RepositoryWatch {
+    private static final int MOST_INDEXED = 8;
+
+    /** The identity of an archiver may not be allowed to write the index. */
+    private static final Duration AFTER_A_FAILURE = Duration.ofDays(1);
+
+    private final RepeatedLook look = new RepeatedLook();
+    private final @Nullable Path dataDirectory;
+    private final LongSupplier archivedFiles;
+    private final Clock clock;
+    private long indexedFiles;
+    private Instant nextIndex = Instant.MIN;
+
+    RepositoryWatch(@Nullable Path dataDirectory, LongSupplier archivedFiles, Clock clock) {
+        this.dataDirectory = dataDirectory;
+        this.archivedFiles = archivedFiles;
+        this.clock = clock;
+    }
+
+    RepeatedLook.Outlook look(Repository repository) {
+        long files = archivedFiles.getAsLong();
+        RepeatedLook.Outlook outlook = look.at(repository, LocalSystem.in(dataDirectory), clock.instant());
+        if (files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS
+                && clock.instant().isAfter(nextIndex)) {
+            indexedFiles = files;
+            try {
+                outlook.production().among(look.systems(repository)).ifPresent(system -> system.indexWal(MOST_INDEXED));
+            } catch (StoreException | TidemarkException leftToTheNextBackup) {
+                nextIndex = clock.instant().plus(AFTER_A_FAILURE);
+            }
+        }
+        return outlook;
+    }
+}

@@ -1,0 +1,55 @@
+package io.tidemark.pipeline.engine.operation;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.engine.CommandContext;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Lists a repository once for the work that follows a backup: the expiry, and the update of the index. For one thread at a time. */
+final class Bookkeeping {
+    /** How many directories of WAL, of 4 GiB each, one run adds to the index of a system at most. */
+    private static final int MOST_INDEXED = 64;
+
+    private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
+
+    private final Repository repository;
+    private @Nullable RootInfo info;
+
+    Bookkeeping(Repository repository) {
+        this.repository = repository;
+    }
+
+    Repository repository() {
+        return repository;
+    }
+
+    RootInfo info() {
+        if (info == null) {
+            info = RootInfo.withPacks(repository);
+        }
+        return info;
+    }
+
+    /** Adds new backups and WAL to the index. If that fails or takes too long, the next run does it. */
+    void updateIndex(CommandContext context) {
+        awaitDone(sequential(this::info)
+                .flatMap(
+                        listed -> sequential(() -> index(listed, context.clock().instant()))
+                                .timeout(INDEX_PATIENCE, context.cpu()))
+                .onErrorComplete());
+    }
+
+    private int index(RootInfo listed, Instant now) {
+        listed.systems().forEach(system -> system.headsWithPacks().keep(repository.objects(), now));
+        int added = 0;
+        for (int i = listed.systems().size() - 1; i >= 0; i--) {
+            added += listed.systems().get(i).indexWal(MOST_INDEXED);
+        }
+        return added;
+    }
+}
