@@ -1,25 +1,14 @@
 package io.tidemark.pipeline.catalog.heads;
 
-import static io.tidemark.pipeline.control.Await.await;
-import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
-
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.JsonFields;
 import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SmallDocuments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
-import io.tidemark.pipeline.stage.Buffers;
-import io.tidemark.sinks.AccessRefused;
-import io.tidemark.sinks.ObjectName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -27,10 +16,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The cache of {@link BackupHeads} below {@code index/backups/}. An object that cannot be read counts as missing. docs/FORMAT.md describes it. */
 record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Depth depth) {
-    private static final int MAX_BYTES = 64 << 20;
+
     private static final int PACKS_IN_LINE = 4096;
 
     record Content(PackTable table, SortedMap<BackupLabel, Head> heads) {
@@ -39,51 +29,22 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
         }
     }
 
-    private String prefix() {
-        return ObjectNames.index("backups/" + system + "/" + depth.name().toLowerCase(Locale.ROOT))
-                        .value() + "/";
-    }
-
-    private List<ObjectName> names() {
-        return awaitList(objects.names(prefix())
-                .filter(name -> name.value().substring(prefix().length()).matches("[0-9]{8}"))
-                .onErrorComplete(AccessRefused.class));
+    private IndexDocument document() {
+        return new IndexDocument(
+                objects, "backups/" + system + "/" + depth.name().toLowerCase(Locale.ROOT));
     }
 
     Content read() {
-        List<ObjectName> names = names();
-        try {
-            return names.isEmpty()
-                    ? Content.empty()
-                    : awaitOptional(objects.exactly()
-                                    .file(names.get(names.size() - 1), MAX_BYTES, facts -> {})
-                                    .as(Buffers::bytes)
-                                    .onErrorComplete(
-                                            why -> why instanceof AccessRefused || Unreadable.isAboutOneObject(why)))
-                            .map(HeadIndex::parse)
-                            .orElseGet(Content::empty);
-        } catch (IllegalArgumentException unusable) {
-            return Content.empty();
-        }
+        return document().read(HeadIndex::parse).orElseGet(Content::empty);
     }
 
-    /** Stores a new object, and deletes the older ones. Fails with the store's errors. */
     void replace(Content content, Instant now) {
-        List<ObjectName> older = names();
-        int last = older.isEmpty()
-                ? 0
-                : Integer.parseInt(older.get(older.size() - 1).value().substring(prefix().length()));
-        ObjectName name = ObjectName.of(prefix() + String.format(Locale.ROOT, "%08d", (last + 1) % 100_000_000));
-        byte[] text = text(content);
-        if (text.length <= MAX_BYTES && await(SmallDocuments.put(objects, name, "index", text, now))) {
-            older.forEach(old -> awaitDone(objects.forget(old)));
-        }
+        document().replace(text(content), now);
     }
 
-    private static Content parse(byte[] text) {
+    private static Content parse(Stream<JsonFields> lines) {
         Content content = Content.empty();
-        new String(text, StandardCharsets.UTF_8).lines().forEach(line -> {
-            JsonFields json = JsonFields.parse("the index of backups", StandardCharsets.UTF_8.encode(line));
+        lines.forEach(json -> {
             BackupLabel label = json.parsed("label", BackupLabel::new);
             if (json.has("table")) {
                 content.table()

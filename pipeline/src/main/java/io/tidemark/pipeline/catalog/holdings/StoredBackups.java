@@ -12,6 +12,7 @@ import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks.Removal;
 import io.tidemark.pipeline.catalog.heads.BackupHeads;
+import io.tidemark.pipeline.catalog.heads.IndexDocument;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
@@ -59,7 +60,7 @@ final class StoredBackups {
                     new BackupObjects(/* hasManifest= */ false, sizeBytes, name.equals(pack) ? 1 : 0),
                     BackupObjects::and);
         } else if (name.original() instanceof CatalogName.Manifest manifest) {
-            manifests.merge(manifest.label(), sizeBytes + "@" + object.modified(), (one, second) -> one + " " + second);
+            manifests.merge(manifest.label(), IndexDocument.version(object), (one, second) -> one + " " + second);
             listed.merge(
                     manifest.label(), new BackupObjects(/* hasManifest= */ true, sizeBytes, 0), BackupObjects::and);
         }

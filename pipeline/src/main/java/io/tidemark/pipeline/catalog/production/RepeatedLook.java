@@ -48,10 +48,12 @@ public final class RepeatedLook {
     private static final Duration EVERYTHING_AFTER_A_GAP = Duration.ofHours(1);
 
     private static final Duration RECORDS = Duration.ofMinutes(4);
+    private static final Duration RECENT = Duration.ofMinutes(2);
 
     /** After so many new segments the next listing of everything is cheaper than further ones of the tail. */
     private static final int LONGEST_TAIL = 4096;
 
+    private Instant looked = Instant.MIN;
     private Instant listed = Instant.MIN;
     private Instant recordsListed = Instant.MIN;
     private boolean isSmall = true;
@@ -76,8 +78,15 @@ public final class RepeatedLook {
         }
     }
 
+    /** Returns the last answer if the repository is large and the answer is recent. It is for a caller that knows of nothing new. */
+    public Optional<Outlook> recent(Instant now) {
+        return Optional.ofNullable(last)
+                .filter(any -> !isSmall && !now.isBefore(looked) && now.isBefore(looked.plus(RECENT)));
+    }
+
     /** Fails with the store's errors, and as {@link RecoveryReader#window()} does. */
     public Outlook at(Repository repository, @Nullable LocalSystem local, Instant now) {
+        looked = now;
         Outlook before = last;
         last = null;
         boolean allRecords = isSmall || !now.isBefore(recordsListed.plus(RECORDS));

@@ -23,6 +23,8 @@ import java.util.NavigableSet;
  * @param digest changes if an object comes or goes
  */
 record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long digest) {
+    private static final int NEARLY_FULL = 16;
+
     /** Lists the streamed pieces, and the directories from the last one that an inventory knows. */
     static WalTail of(SealedObjects objects, Inventory system) {
         StreamedWal streamed = new StreamedWal();
@@ -33,6 +35,7 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
                 .reduce(0L, (sum, piece) -> sum + piece.hashCode()));
         SegmentRuns archived = new SegmentRuns();
         long segments = 0;
+        WalSegmentSize size = system.segmentSize();
         for (TimelineId timeline : growing(system)) {
             WalSegmentName last =
                     system.segments().extent(timeline).map(LogSpan::last).orElse(null);
@@ -43,7 +46,11 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
                 List<WalSegmentName> found = awaitList(objects.names(prefix).mapNotNull(ObjectNames::archivedSegment));
                 found.forEach(segment -> archived.add(segment, 0));
                 segments += found.size();
-                if (last == null || found.isEmpty()) {
+                // Segments are archived side by side, so the next directory may begin shortly before this one is full.
+                if (last == null
+                        || size == null
+                        || found.isEmpty()
+                        || found.get(found.size() - 1).segment() < size.segmentsPerLogId() - NEARLY_FULL) {
                     break;
                 }
             }

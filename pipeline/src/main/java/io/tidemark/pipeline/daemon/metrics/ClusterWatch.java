@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.daemon.metrics;
 
-import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.production.Production;
@@ -91,10 +90,7 @@ final class ClusterWatch {
                 cluster.dataDirectory(),
                 () -> counts.of(configured.name()).counted().files(),
                 clock);
-        return Mono.usingWhen(
-                configured.opening(),
-                repository -> sequential(() -> watch.look(repository)),
-                repository -> Mono.fromRunnable(repository::close));
+        return watch.look(configured.opening());
     }
 
     String name() {

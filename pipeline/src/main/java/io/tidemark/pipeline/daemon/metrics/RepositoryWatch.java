@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /** Finds out what one repository can restore, and adds the WAL that this process has archived to its index. For one thread at a time. */
 final class RepositoryWatch {
@@ -24,6 +27,7 @@ final class RepositoryWatch {
     private final @Nullable Path dataDirectory;
     private final LongSupplier archivedFiles;
     private final Clock clock;
+    private long files;
     private long indexedFiles;
     private Instant nextIndex = Instant.MIN;
 
@@ -33,8 +37,18 @@ final class RepositoryWatch {
         this.clock = clock;
     }
 
-    RepeatedLook.Outlook look(Repository repository) {
-        long files = archivedFiles.getAsLong();
+    /** Emits what can be restored. The repository is not opened if the last answer is good enough. */
+    Mono<RepeatedLook.Outlook> look(Mono<Repository> opening) {
+        return Mono.defer(() -> Mono.justOrEmpty(
+                        look.recent(clock.instant()).filter(any -> archivedFiles.getAsLong() == files)))
+                .switchIfEmpty(Mono.usingWhen(
+                        opening,
+                        repository -> sequential(() -> lookInto(repository)),
+                        repository -> Mono.fromRunnable(repository::close)));
+    }
+
+    private RepeatedLook.Outlook lookInto(Repository repository) {
+        files = archivedFiles.getAsLong();
         RepeatedLook.Outlook outlook = look.at(repository, LocalSystem.in(dataDirectory), clock.instant());
         if (files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS
                 && clock.instant().isAfter(nextIndex)) {

@@ -13,7 +13,6 @@ import io.tidemark.pipeline.daemon.schedule.SlotWork.Outcome;
 import io.tidemark.pipeline.daemon.schedule.SlotWork.Taken;
 import io.tidemark.pipeline.daemon.schedule.Timetable.Slot;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.console.CarriedConfiguration;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.engine.operation.scratch.Audience;
@@ -64,18 +63,9 @@ final class SlotRehearsal implements Audience {
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         try (RestoreOperation restore = new RestoreOperation(context, List.of(repository), null, configuration)) {
             Rehearsed done = new RehearseOperation(context, restore, cluster.rehearsal(), this)
-                    .run(request(), List.of(), RehearseOperation.Afterwards.REMOVE);
+                    .run(RestoreRequest.latest(Path.of("/")), List.of(), RehearseOperation.Afterwards.REMOVE);
             return new Taken(done.failure() == null ? done.rehearsal().verdict() : "failed", done.failure());
         }
-    }
-
-    /** After a major upgrade the repositories have two systems, and the one in the data directory counts. */
-    private RestoreRequest request() {
-        RestoreRequest latest = RestoreRequest.latest(Path.of("/"));
-        Path data = cluster.dataDirectory();
-        return data == null
-                ? latest
-                : DataDirectorySystem.read(data).map(latest::withSystem).orElse(latest);
     }
 
     /** Returns when each repository was last rehearsed. One that does not answer is left out, unless that leaves none. */

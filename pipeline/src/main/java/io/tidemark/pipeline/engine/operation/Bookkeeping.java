@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class Bookkeeping {
         return info;
     }
 
-    /** Adds new backups and WAL to the index. If that fails or takes too long, the next run does it. */
+    /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
     void updateIndex(CommandContext context) {
         awaitDone(sequential(this::info)
                 .flatMap(
@@ -50,6 +51,7 @@ final class Bookkeeping {
         for (int i = listed.systems().size() - 1; i >= 0; i--) {
             added += listed.systems().get(i).indexWal(MOST_INDEXED);
         }
+        listed.systems().forEach(system -> new KeyAudit().updateIndex(repository, system.system(), now));
         return added;
     }
 }

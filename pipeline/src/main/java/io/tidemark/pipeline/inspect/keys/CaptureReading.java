@@ -44,20 +44,27 @@ final class CaptureReading {
 
     /** Returns all captures. If there are none, this costs one listing. */
     Captured all() {
-        List<StoredObject> objects =
-                awaitList(KeyAudit.bounded(repository.store().list(system + "/tde/")));
-        List<Read> all = awaitList(Flux.fromIterable(objects)
-                .filter(object -> object.sizeBytes() <= LARGE_BYTES)
-                .transform(sideBySide(this::read, KeyAudit.concurrency(repository))));
-        objects.stream()
-                .filter(object -> object.sizeBytes() > LARGE_BYTES)
-                .forEach(object -> awaitOptional(read(object)).ifPresent(all::add));
+        List<Read> all = readAll(awaitList(KeyAudit.bounded(repository.store().list(system + "/tde/"))));
         KnownKeys keys = new KnownKeys();
         for (Read read : all) {
             read.capture().principals().values().forEach(keys::add);
             keys.add(read.providers());
         }
         return Captured.of(all.stream().map(Read::capture).toList(), keys);
+    }
+
+    List<Capture> captures(List<StoredObject> objects) {
+        return readAll(objects).stream().map(Read::capture).toList();
+    }
+
+    private List<Read> readAll(List<StoredObject> objects) {
+        List<Read> all = awaitList(Flux.fromIterable(objects)
+                .filter(object -> object.sizeBytes() <= LARGE_BYTES)
+                .transform(sideBySide(this::read, KeyAudit.concurrency(repository))));
+        objects.stream()
+                .filter(object -> object.sizeBytes() > LARGE_BYTES)
+                .forEach(object -> awaitOptional(read(object)).ifPresent(all::add));
+        return all;
     }
 
     /** The result for one capture. */

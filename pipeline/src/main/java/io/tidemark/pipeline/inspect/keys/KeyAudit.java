@@ -6,6 +6,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
@@ -40,6 +41,9 @@ public final class KeyAudit {
 
     private static final int MOST_AT_ONCE = 16;
 
+    /** One run adds at most so many captures to the index, so that it ends in time. */
+    private static final int MOST_INDEXED = 500;
+
     /**
      * Audits all manifests, and the facts of all WAL. For a system without captures, it reads only names, because such a system
      * has no keys of pg_tde.
@@ -59,13 +63,20 @@ public final class KeyAudit {
     public List<AuditedSystem> brief(Repository repository, RootInfo info) {
         List<AuditedSystem> all = new ArrayList<>();
         for (Inventory system : info.systems()) {
-            SystemAudit audit =
-                    new SystemAudit(repository, system.system(), new CaptureReading(repository, system.system()).all());
+            SystemAudit audit = new SystemAudit(
+                    repository,
+                    system.system(),
+                    new CaptureIndex(repository, system.system(), MOST_ENTRIES).captured());
             if (audit.hasCaptures()) {
                 all.add(audit.brief(system));
             }
         }
         return all;
+    }
+
+    /** Adds new captures to the index from which {@link #brief} answers. Fails with the store's errors. */
+    public void updateIndex(Repository repository, SystemIdentifier system, Instant now) {
+        new CaptureIndex(repository, system, MOST_INDEXED).keep(now);
     }
 
     /** Audits one backup and the WAL that makes it consistent. Empty if the system has no keys of pg_tde. */

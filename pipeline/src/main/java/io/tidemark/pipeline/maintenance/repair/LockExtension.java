@@ -10,7 +10,6 @@ import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.StreamedSegments;
-import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
@@ -45,7 +44,7 @@ public final class LockExtension {
         }
         Locks locks = new Locks(repository.store(), clock.instant());
         long locked = await(locks.each(Flux.just(ObjectNames.MARKER).concatWith(names(repository, ObjectNames.KEYS))));
-        for (Inventory system : RootInfo.of(repository).systems()) {
+        for (Inventory system : RootInfo.withPacks(repository).systems()) {
             List<Backup> kept = system.backups().stream().filter(Backup::isKept).toList();
             if (!kept.isEmpty()) {
                 locked += await(locks.each(Flux.concat(
@@ -69,9 +68,7 @@ public final class LockExtension {
                 .filter(name -> ObjectNames.parse(name).orElse(null) instanceof CatalogName.Again);
         return Flux.fromIterable(kept)
                 .transform(inTurn(
-                        backup -> new BackupClosure(repository, system, backup, repository.store())
-                                .packs()
-                                .flatMapIterable(packs -> packs)
+                        backup -> Flux.fromIterable(system.headsWithPacks().packs(backup.label()))
                                 .map(pack -> ObjectNames.pack(system.system(), pack.label(), pack.number()))
                                 .concatWithValues(ObjectNames.manifest(system.system(), backup.label())),
                         1))

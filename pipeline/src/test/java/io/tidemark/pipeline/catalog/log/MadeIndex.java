@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -139,5 +142,26 @@ public final class MadeIndex {
                         facts(number)),
                 new Compress(1, Schedulers.parallel()));
         done(objects.put(ObjectNames.segment(SYSTEM, name(number)), body).then());
+    }
+
+    /** Writes the index of one timeline, without its last directory. */
+    public static void write(
+            SealedObjects objects,
+            SystemIdentifier system,
+            LogSpan timeline,
+            Function<WalSegmentName, SegmentLog> logs) {
+        LogIndex index = new LogIndex(objects, system);
+        Map<String, List<RunLog>> groups = new TreeMap<>();
+        timeline.runs(SIZE, LogSpan.Order.OLDEST_FIRST)
+                .filter(run -> !run.contains(timeline.last()))
+                .forEach(run -> {
+                    List<SegmentLog> segments = run.names(SIZE, LogSpan.Order.OLDEST_FIRST)
+                            .map(logs)
+                            .toList();
+                    done(index.keepRun(run.first().run(), segments));
+                    groups.computeIfAbsent(LogIndex.group(run.first().run()), any -> new ArrayList<>())
+                            .add(RunLog.of(run.first().run(), segments));
+                });
+        groups.forEach((group, all) -> done(index.keepGroup(group, all)));
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
+import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -122,5 +124,31 @@ final class MapWatchTest {
             assertThat(map.problem()).contains("is being read for the first time");
         });
         watch.stop();
+    }
+
+    @Test
+    void map_showsTheWindowOfTheStanding_howeverOldItsOwnReadingIs() {
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+        Standing.Repository nas = Standings.repository("nas", Requirement.REQUIRED, null, -1);
+        Standing.Cluster main = Standings.whole().clusters().get(0);
+        Standing standing = new Standing(
+                NOW,
+                NOW,
+                0,
+                List.of(new Standing.Cluster(
+                        "shop",
+                        main.wal(),
+                        Map.of(),
+                        0,
+                        null,
+                        List.of(),
+                        Duration.ZERO,
+                        List.of(nas),
+                        main.receiver())),
+                List.of());
+
+        assertThat(watch.look(standing).get(0).map().newest())
+                .contains(new RecoveryMap.Span(nas.span().from(), nas.span().until()));
     }
 }

@@ -22,6 +22,7 @@ import io.tidemark.pipeline.inspect.keys.AuditedSystem.Stretch;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.wal.WalFixtures;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -368,5 +369,29 @@ final class KeyAuditTest {
 
     private static List<String> names(List<PrincipalKeyUse> keys) {
         return keys.stream().map(PrincipalKeyUse::key).toList();
+    }
+
+    @Test
+    void brief_withTheIndex_hasTheSameAnswer_andNoticesInternalKeysThatAreGone() {
+        for (int day = 10; day < 20; day++) {
+            planted.capture(TdeSet.bundled("aes256"), new Node("db" + day), "2026-12-" + day + "T00:00:00Z", 0, 1);
+        }
+        List<AuditedSystem> without = planted.brief();
+
+        new KeyAudit().updateIndex(planted.repository, PlantedRepository.SYSTEM, Instant.EPOCH);
+
+        assertThat(new CaptureIndex(planted.repository, PlantedRepository.SYSTEM, 0)
+                        .captured()
+                        .all())
+                .as("without reading a capture")
+                .hasSize(10);
+        assertThat(planted.brief()).isEqualTo(without);
+        planted.store.names().stream()
+                .filter(name -> name.contains("/tde-keys/db13/"))
+                .forEach(planted.store::uproot);
+        assertThat(planted.brief().get(0).captures())
+                .filteredOn(capture -> !capture.keepsKeys())
+                .singleElement()
+                .matches(capture -> capture.node().name().equals("db13"));
     }
 }

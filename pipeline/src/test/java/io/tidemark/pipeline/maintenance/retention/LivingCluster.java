@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.needs.SystemTimeline;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.TimelineHistory.Ancestor;
 import java.time.Duration;
@@ -170,5 +171,9 @@ final class LivingCluster {
 
     private String key() {
         return system + "/" + history.timeline();
+    }
+
+    SystemTimeline latest() {
+        return new SystemTimeline(system, history.timeline());
     }
 }

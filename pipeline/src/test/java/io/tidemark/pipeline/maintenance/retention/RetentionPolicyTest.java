@@ -22,8 +22,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RetentionPolicyTest {
     private static final SystemIdentifier SYSTEM = new SystemIdentifier(7);
@@ -274,7 +277,8 @@ final class RetentionPolicyTest {
                 cluster.hold(backup);
                 held = backup;
             }
-            cluster.remove(policy.decide(cluster.backups, cluster.timelines(), cluster.now()));
+            cluster.remove(
+                    policy.endingOn(cluster.latest()).decide(cluster.backups, cluster.timelines(), cluster.now()));
             Instant begin = cluster.now().minus(Duration.ofDays(14));
             List<LivingCluster.Moment> window = cluster.moments.stream()
                     .filter(moment -> !moment.time().isBefore(begin))
@@ -319,7 +323,7 @@ final class RetentionPolicyTest {
                         .toList();
                 List<DatedBackup> shuffled = new ArrayList<>(cluster.backups);
                 Collections.shuffle(shuffled, random);
-                cluster.remove(policy.decide(shuffled, cluster.timelines(), cluster.now()));
+                cluster.remove(policy.endingOn(cluster.latest()).decide(shuffled, cluster.timelines(), cluster.now()));
                 assertThat(promised).as("seed " + seed + ", day " + day).allMatch(cluster::canRecover);
                 watched.removeIf(time -> time.isBefore(begin));
                 assertThat(promised.stream().map(LivingCluster.Moment::time))
@@ -345,5 +349,26 @@ final class RetentionPolicyTest {
         for (int hour = 0; hour < 12 + random.nextInt(12); hour++) {
             cluster.live();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"upgrade", "failover"})
+    void historyThatEndedBeforeTheWindow_keepsNothing(String event) {
+        LivingCluster cluster = new LivingCluster(NOON);
+        cluster.backUp();
+        cluster.live();
+        if (event.equals("upgrade")) {
+            cluster.upgrade();
+        } else {
+            cluster.goOnFrom(cluster.moments.get(1));
+        }
+        List<DatedBackup> later = Stream.generate(cluster::backUp).limit(4).toList();
+
+        cluster.remove(policy(2, null, null)
+                .endingOn(cluster.latest())
+                .decide(cluster.backups, cluster.timelines(), cluster.now()));
+
+        assertThat(cluster.backups).isEqualTo(later.subList(2, 4));
+        assertThat(cluster.segments).hasSize(3);
     }
 }

@@ -1,0 +1,219 @@
+package io.tidemark.it.repository;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.LogFactsField;
+import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.MadeIndex;
+import io.tidemark.pipeline.catalog.log.SegmentLog;
+import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.catalog.manifest.FileMode;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
+import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
+import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
+import io.tidemark.pipeline.catalog.manifest.WalPoint;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.ObjectName;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Generates 400 days of a cluster: 500 000 segments, 20 timelines, 3 systems, and a backup each night, of which one a month is a full one.
+ * Segments and packs hold no real data. The index of the WAL lacks the last directory of each timeline.
+ */
+final class AgedRepository {
+    static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
+    static final int SEGMENTS = 500_000;
+    static final TimelineId LAST_TIMELINE = TimelineId.of(18);
+
+    private static final int SEGMENTS_A_DAY = 1250;
+    private static final int SEGMENTS_A_TIMELINE = 25_000;
+
+    /** A reader of metadata fetches the last block of an object, which has so many bytes on average. */
+    private static final int SEGMENT_BYTES = 36 << 10;
+
+    private final CountingStore store;
+    private final SealedObjects objects;
+    private final Instant end;
+    private final Random random = new Random(53);
+    private final List<ManifestLine> files = new ArrayList<>();
+    private final List<Pack> packs = new ArrayList<>();
+    private BackupLabel parent;
+
+    /** @param objects writes into the memory of the store */
+    AgedRepository(CountingStore store, SealedObjects objects, Instant end) {
+        this.store = store;
+        this.objects = objects;
+        this.end = end;
+        store.maker = this::segment;
+        // With these names a manifest is longer than the 64 KiB that every reader of it must fetch.
+        Stream.generate(() -> HexFormat.of().formatHex(noise(120)))
+                .limit(600)
+                .sorted()
+                .forEach(name ->
+                        files.add(new ManifestLine.StoredDirectory(FilePath.of(name), new FileMode(0700), end)));
+    }
+
+    /** The two systems before production have one timeline each. */
+    void write(SystemIdentifier production) {
+        for (int part = 0; part < SEGMENTS / SEGMENTS_A_TIMELINE; part++) {
+            SystemIdentifier system = part < 2 ? new SystemIdentifier(7_000_000_000_000_000_000L + part) : production;
+            TimelineId timeline = TimelineId.of(Math.max(1, part - 1));
+            int first = part * SEGMENTS_A_TIMELINE;
+            LogSpan span =
+                    new LogSpan(name(timeline, Math.max(1, first)), name(timeline, first + SEGMENTS_A_TIMELINE - 1));
+            span.names(SIZE, LogSpan.Order.OLDEST_FIRST)
+                    .forEach(segment -> store.promised.add(
+                            ObjectNames.segment(system, segment).value()));
+            MadeIndex.write(objects, system, span, this::log);
+            if (part > 2) {
+                put(
+                        ObjectNames.history(system, timeline),
+                        Facts.HISTORY,
+                        history(timeline).getBytes(StandardCharsets.UTF_8),
+                        time(first),
+                        facts -> facts);
+            }
+            for (int number = first + 10; number < first + SEGMENTS_A_TIMELINE; number += SEGMENTS_A_DAY) {
+                if (part <= 2 && number == first + 10 || number / SEGMENTS_A_DAY % 30 == 0) {
+                    parent = null;
+                    packs.clear();
+                }
+                backup(
+                        new ClusterFacts(system, 15 + Math.min(part, 2), 1700, 202406281, SIZE, 8192, 8192, 131072, 1),
+                        timeline,
+                        number);
+            }
+        }
+    }
+
+    static String history(TimelineId timeline) {
+        StringBuilder text = new StringBuilder();
+        for (int left = 1; left < timeline.number(); left++) {
+            text.append(left)
+                    .append('\t')
+                    .append(position((left + 2) * SEGMENTS_A_TIMELINE))
+                    .append("\tno recovery target specified\n");
+        }
+        return text.toString();
+    }
+
+    static WalSegmentName name(TimelineId timeline, int number) {
+        return WalSegmentName.of(timeline, position(number), SIZE);
+    }
+
+    private static Lsn position(int number) {
+        return new Lsn((long) number * SIZE.bytes() + 0x28);
+    }
+
+    private Instant time(long number) {
+        return end.minusSeconds((SEGMENTS - number) * 86_400 / SEGMENTS_A_DAY);
+    }
+
+    private SegmentLog log(WalSegmentName segment) {
+        Instant time = time(segment.start(SIZE).value() / SIZE.bytes());
+        return new SegmentLog(
+                segment,
+                time,
+                new LogFacts(
+                        100,
+                        null,
+                        new LogFacts.Ends(10, 0, time, time, segment.start(SIZE).plus(4096)),
+                        null,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Set.of(),
+                        ChangedFiles.UNKNOWN));
+    }
+
+    private void segment(ObjectName name) {
+        SegmentLog log = log(ObjectNames.walSegment(name));
+        put(
+                name,
+                Facts.WAL,
+                noise(SEGMENT_BYTES),
+                log.archived(),
+                facts -> LogFactsField.into(facts.with("segmentSize", SIZE.bytes()), log.facts()));
+    }
+
+    private void backup(ClusterFacts cluster, TimelineId timeline, int number) {
+        BackupLabel label = BackupLabel.of(time(number), number);
+        for (int i = parent == null ? 100 : 5; i > 0; i--) {
+            ObjectName name = ObjectNames.pack(cluster.systemIdentifier(), label, packs.size() + 1);
+            put(name, "pack", noise(8), time(number), facts -> facts);
+            packs.add(new Pack(packs.size() + 1, label, store.made.content(name.value()).length));
+        }
+        ManifestWriter writer = new ManifestWriter();
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        text.writeBytes(writer.line(new ManifestLine.Header(
+                label,
+                parent == null ? BackupKind.FULL : BackupKind.INCREMENTAL,
+                parent,
+                cluster,
+                new Node("db1"),
+                BackupOrigin.PRIMARY,
+                timeline,
+                position(number),
+                new WalPoint(position(number), time(number)),
+                new WalPoint(position(number + 5), time(number + 5)),
+                "START WAL LOCATION: " + position(number) + "\n",
+                null,
+                new FileMode(0700))));
+        Stream.concat(packs.stream(), files.stream()).forEach(line -> text.writeBytes(writer.line(line)));
+        text.writeBytes(ManifestLineWriter.write(writer.footer()));
+        put(
+                ObjectNames.manifest(cluster.systemIdentifier(), label),
+                "manifest",
+                text.toByteArray(),
+                time(number + 5),
+                facts -> facts);
+        parent = label;
+    }
+
+    private byte[] noise(int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    private void put(ObjectName name, String kind, byte[] content, Instant written, UnaryOperator<Facts> more) {
+        objects.put(
+                        name,
+                        SealedBody.ofBytes(
+                                ByteBuffer.wrap(content),
+                                digest -> more.apply(Facts.of(kind, digest, written, "test")),
+                                objects.compress(1)))
+                .then()
+                .block();
+    }
+}
