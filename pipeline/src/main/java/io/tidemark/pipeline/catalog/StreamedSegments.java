@@ -14,6 +14,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -247,20 +248,27 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Emits a whole segment, given: the covered WAL, and zeros behind it. */
     public Flux<ByteBuf> content(Cover cover) {
-        long largest =
-                cover.pieces().stream().mapToLong(StreamPiece::bytes).max().orElse(1);
-        int atOnce = (int) Math.min(MOST_AT_ONCE, READ_AHEAD_BYTES / largest);
-        return Flux.range(0, cover.pieces().size())
-                .transform(sideBySideInOrder(index -> part(cover, index), atOnce, 1))
+        return from(cover, cover.segment().start(cover.size()))
                 .concatWith(zeros(cover.segment().end(cover.size()).distanceFrom(cover.end())))
                 .map(Unpooled::wrappedBuffer);
     }
 
+    /** Emits the covered WAL from a position on. Earlier pieces are not read. */
+    public Flux<ByteBuffer> from(Cover cover, Lsn start) {
+        long largest =
+                cover.pieces().stream().mapToLong(StreamPiece::bytes).max().orElse(1);
+        int atOnce = (int) Math.min(MOST_AT_ONCE, READ_AHEAD_BYTES / largest);
+        return Flux.range(0, cover.pieces().size())
+                .transform(sideBySideInOrder(index -> part(cover, index, start), atOnce, 1));
+    }
+
     /** Emits the bytes of a piece that the one before it does not have. */
-    private Mono<ByteBuffer> part(Cover cover, int index) {
+    private Mono<ByteBuffer> part(Cover cover, int index, Lsn start) {
         StreamPiece piece = cover.pieces().get(index);
         Lsn to = piece.end().isAfter(cover.end()) ? cover.end() : piece.end();
-        Lsn from = index == 0 ? piece.start() : cover.pieces().get(index - 1).end();
+        Lsn from = Collections.max(List.of(
+                start,
+                index == 0 ? piece.start() : cover.pieces().get(index - 1).end()));
         return from.isBefore(to)
                 ? read(piece)
                         .map(bytes -> bytes.slice((int) from.distanceFrom(piece.start()), (int) to.distanceFrom(from)))

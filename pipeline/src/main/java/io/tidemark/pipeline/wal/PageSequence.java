@@ -57,9 +57,9 @@ final class PageSequence {
         return systemIdentifier;
     }
 
-    /** Continues with the first page of a segment. */
-    void skipTo(Lsn segmentStart) {
-        address = segmentStart;
+    /** Continues with a later page. */
+    void skipTo(Lsn pageStart) {
+        address = pageStart;
     }
 
     /** Returns the start of the first segment that begins at or after {@code position}. */

@@ -63,6 +63,26 @@ public final class WalReader {
         this(first, history, MAIN_DATA_BYTES, records);
     }
 
+    /**
+     * Makes a new reader begin in the middle of its first segment.
+     *
+     * @param firstBytes of that segment, lent; they say how long a page is
+     * @return the start of the page that holds {@code wanted}, from which the caller feeds the bytes. Empty if that is the first page, or the
+     *     first bytes are no header; this reader cannot be used then
+     */
+    public Optional<Lsn> beginAt(Lsn wanted, ByteBuffer firstBytes) {
+        if (firstBytes.remaining() < WalPageHeader.LONG_BYTES) {
+            return Optional.empty();
+        }
+        header.put(firstBytes.slice(firstBytes.position(), WalPageHeader.LONG_BYTES));
+        if (pages.take(WalPageHeader.read(header), header) != null || wanted.isBefore(pages.address())) {
+            return Optional.empty();
+        }
+        header.clear();
+        pages.skipTo(wanted.alignedDown(pages.blockBytes()));
+        return Optional.of(pages.address());
+    }
+
     /** Takes the next bytes, lent. They are consumed even if the records have already ended. */
     public void feed(ByteBuffer bytes) {
         while (bytes.hasRemaining() && end == null) {

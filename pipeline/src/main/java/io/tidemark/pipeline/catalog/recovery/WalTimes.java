@@ -6,8 +6,10 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredSegments;
+import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.UtcTime;
@@ -15,12 +17,21 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentEnding;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import io.tidemark.pipeline.wal.rmgr.XlogData;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -51,11 +62,12 @@ public record WalTimes(ArchivedLog log) {
 
     /** @param way the spans of one path, the oldest first */
     public Optional<Instant> lastCommit(List<LogSpan> way) {
-        return last(way, facts -> List.of());
+        return inLastPieces(way, XactData.Commit.class::isInstance).or(() -> last(way, facts -> List.of()));
     }
 
     Optional<Instant> lastCommitOrRestorePoint(List<LogSpan> way) {
-        return last(way, LogFacts::restorePoints);
+        return inLastPieces(way, data -> data instanceof XactData.Commit || data instanceof XlogData.RestorePoint)
+                .or(() -> last(way, LogFacts::restorePoints));
     }
 
     private Optional<Instant> last(List<LogSpan> way, Function<LogFacts, List<LogFacts.RestorePoint>> points) {
@@ -72,5 +84,41 @@ public record WalTimes(ArchivedLog log) {
                                 .reduce(BinaryOperator.maxBy(Instant::compareTo)),
                         1))
                 .next());
+    }
+
+    /** A segment that is only streamed may have thousands of pieces, so its last ones are read first. Empty if they do not have the answer. */
+    private Optional<Instant> inLastPieces(List<LogSpan> way, Predicate<Object> wanted) {
+        if (way.isEmpty()) {
+            return Optional.empty();
+        }
+        WalSegmentName segment = way.get(way.size() - 1).last();
+        StreamedSegments streamed = new StreamedSegments(log.objects(), log.system());
+        return awaitOptional(log.objects()
+                .names(ObjectNames.segment(log.system(), segment).value())
+                .hasElements()
+                .filter(archived -> !archived)
+                .flatMap(any -> streamed.coverWithin(segment, log.segmentSize()))
+                .flatMapMany(cover -> Flux.just(4, 32, 256)
+                        .filter(count -> count < cover.pieces().size())
+                        .transform(inTurn(count -> latest(streamed, cover, count, wanted), 1)))
+                .next()
+                .onErrorComplete(Unreadable::isAboutOneObject));
+    }
+
+    private static Mono<Instant> latest(
+            StreamedSegments streamed, StreamedSegments.Cover cover, int pieces, Predicate<Object> wanted) {
+        List<Instant> times = new ArrayList<>();
+        WalReader reader = new WalReader(
+                cover.segment(), TimelineHistory.assumed(cover.segment().timeline()), record -> {
+                    if (wanted.test(MainData.of(record))) {
+                        RecordTime.of(record).ifPresent(times::add);
+                    }
+                });
+        return streamed.read(cover.pieces().get(0))
+                .flatMap(first -> Mono.justOrEmpty(reader.beginAt(
+                        cover.pieces().get(cover.pieces().size() - pieces).start(), first)))
+                .flatMapMany(page -> streamed.from(cover, page))
+                .doOnNext(reader::feed)
+                .then(Mono.defer(() -> Mono.justOrEmpty(times.stream().max(Comparator.naturalOrder()))));
     }
 }
