@@ -187,6 +187,13 @@ public final class Cluster implements AutoCloseable {
         return this;
     }
 
+    /** Lets this cluster's servers and commands find the daemon of another. Call this before the first server is made. */
+    public Cluster withDaemonOf(Cluster other) {
+        programs = other.programs;
+        product = product.with(programs);
+        return this;
+    }
+
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
         return product.with(programs.with(environment.realJava())).start(verb, arguments);
