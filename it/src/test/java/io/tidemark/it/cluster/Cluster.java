@@ -58,6 +58,7 @@ public final class Cluster implements AutoCloseable {
     private String keys;
     private @Nullable PgTde tde;
     private boolean keysLater;
+    private boolean hasTestClock;
 
     /** @param repositories names of the repositories; a {@code ?} after a name makes it optional */
     public Cluster(TestEnvironment environment, int major, List<String> repositories) {
@@ -196,7 +197,17 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
-        return product.with(programs.with(environment.realJava())).start(verb, arguments);
+        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
+                .start(verb, arguments);
+    }
+
+    /** Lets servers and commands follow a clock, which begins at the real time. Call this before the first server is made. */
+    public Cluster withClock(TestClock clock) {
+        clock.reset();
+        hasTestClock = true;
+        programs = programs.with(clock.variables());
+        product = product.with(programs);
+        return this;
     }
 
     public Path directory() {
@@ -481,7 +492,8 @@ public final class Cluster implements AutoCloseable {
         return major;
     }
 
-    void major(int version) {
+    /** Sets the version of the servers that are made from now on. */
+    public void major(int version) {
         major = version;
     }
 

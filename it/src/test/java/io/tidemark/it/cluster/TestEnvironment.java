@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -30,6 +31,7 @@ public final class TestEnvironment {
     private final ClusterTemplates templates = new ClusterTemplates(scratch);
     private final Programs programs;
     private final Product product;
+    private @Nullable TestClock clock;
     private int clusters;
 
     TestEnvironment() {
@@ -61,6 +63,13 @@ public final class TestEnvironment {
         return Map.of(
                 "TIDEMARK_JAVA",
                 Path.of(System.getProperty("java.home"), "bin/java").toString());
+    }
+
+    public synchronized TestClock clock() throws IOException {
+        if (clock == null) {
+            clock = new TestClock(scratch);
+        }
+        return clock;
     }
 
     ClusterTemplates templates() {

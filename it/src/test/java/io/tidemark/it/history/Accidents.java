@@ -75,7 +75,12 @@ final class Accidents {
         Writes.rows(history);
         history.archiveEverything();
         new Restores(history).copy(Target.latest(history));
-        history.must(List.of("timeline", "--abandon", Long.toString(timeline)));
+        history.must(List.of(
+                "timeline",
+                "--abandon",
+                Long.toString(timeline),
+                "--system-identifier",
+                history.era().system()));
     }
 
     static void beginOutage(History history) throws IOException, SQLException {

@@ -281,4 +281,22 @@ final class FixedHistoriesTest {
             Writes.rows(history);
         });
     }
+
+    @Test
+    void upgradeThatIsRolledBack_thenRepeated_leavesOnlyTheLastSystemAfterSomeWeeks() throws Exception {
+        Layout layout = new Layout(
+                Layout.Wal.PLAIN,
+                false,
+                false,
+                List.of("first"),
+                false,
+                true,
+                2,
+                Boolean.getBoolean("tidemark.encrypted"));
+        histories.run(1, layout.beginningWith(16), history -> {
+            Upgrades.upgradeAndRollBack(history);
+            Upgrades.upgrade(history);
+            Weeks.pass(history);
+        });
+    }
 }

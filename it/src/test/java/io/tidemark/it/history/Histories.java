@@ -45,10 +45,14 @@ final class Histories {
             }
         }
         System.out.printf(
-                "seed %d passed with %d restores and %d backups from summaries: %s%n",
+                "seed %d passed with %d restores and %d backups from summaries, %s: %s%n",
                 seed,
                 log.stream().filter(line -> line.contains("expected: ")).count(),
                 log.stream().filter(line -> line.contains("from WAL summaries")).count(),
+                log.stream()
+                        .map(String::strip)
+                        .filter(line -> line.matches("pg_upgrade.*|rollback|WEEKS_PASS"))
+                        .toList(),
                 layout);
     }
 }

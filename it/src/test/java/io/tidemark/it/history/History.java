@@ -22,9 +22,10 @@ final class History {
     private final Random random;
     private final Production production;
     private final List<String> log;
-    private final CommitLedger ledger = new CommitLedger();
-    private final Map<String, Commit> backups = new LinkedHashMap<>();
+    private final List<Era> endedEras = new ArrayList<>();
     private final Map<String, List<String>> holds = new LinkedHashMap<>();
+    private Era era;
+    private boolean wasRolledBack;
     private String lastPlan = "";
 
     /** @param log gets a line for each step, commit and command */
@@ -41,14 +42,16 @@ final class History {
             production.startDaemon();
         }
         production.server().start();
+        era = Era.of(production.session());
         Writes.begin(this);
         archiveEverything();
         Backups.online(this);
     }
 
     void drawSteps(int steps) throws Exception {
-        for (int i = 0; i < steps; i++) {
+        for (int left = steps; left > 0; ) {
             Step step = drawStep();
+            left -= step.length();
             log.add(step.name());
             step.run(this);
         }
@@ -61,6 +64,7 @@ final class History {
         archiveEverything();
         Backups.requireHolds(this);
         Rot.verify(this);
+        Verdicts.requireRestorable(this);
         SegmentMetadata.requireComplete(this, "first");
         new Restores(this).copy(Target.latest(this));
     }
@@ -92,12 +96,32 @@ final class History {
     }
 
     CommitLedger ledger() {
-        return ledger;
+        return era.ledger();
+    }
+
+    Era era() {
+        return era;
+    }
+
+    List<Era> endedEras() {
+        return endedEras;
+    }
+
+    /** Records that production is a new system, or an earlier one again. */
+    void goOnWith(Era next) {
+        wasRolledBack |= endedEras.remove(next);
+        endedEras.add(era);
+        era = next;
+    }
+
+    /** Whether the times and positions of two systems overlap. */
+    boolean wasRolledBack() {
+        return wasRolledBack;
     }
 
     /** The last commit in each backup, by label. */
     Map<String, Commit> backups() {
-        return backups;
+        return era.backups();
     }
 
     /** The repositories that must keep each held backup, by label. */
@@ -129,7 +153,7 @@ final class History {
     }
 
     void committed(String what, Contents after) throws SQLException {
-        note(ledger.record(production.session(), what, after).toString());
+        note(ledger().record(production.session(), what, after).toString());
     }
 
     /** Waits until PostgreSQL has archived all its WAL. Nothing may be out of order. */
@@ -137,7 +161,7 @@ final class History {
         Connection session = production.session();
         Cluster.execute(session, "SELECT pg_create_restore_point('segment ends'), pg_switch_wal()");
         awaitArchiver(session);
-        ledger.archived(CommitLedger.timeline(session));
+        ledger().archived(CommitLedger.timeline(session));
     }
 
     /** Waits until all finished WAL files are archived. After failures the archiver sleeps, and a reload wakes it. */
@@ -154,7 +178,7 @@ final class History {
     void restart() throws SQLException {
         production.server().start();
         Cluster.awaitPromotion(production.session());
-        assertThat(Contents.of(production.session())).as("production").isEqualTo(ledger.contents());
+        assertThat(Contents.of(production.session())).as("production").isEqualTo(ledger().contents());
     }
 
     /** Runs a command of Tidemark. It may fail, but never with a bug or with a complaint about its options. */

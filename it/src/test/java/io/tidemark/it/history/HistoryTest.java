@@ -26,8 +26,9 @@ final class HistoryTest {
     }
 
     static LongStream seeds() {
-        return Arrays.stream(System.getProperty("tidemark.seeds", "1-" + Effort.scaled(4, 200))
-                        .split(",", -1))
+        // Seeds 2 and 3 upgrade, weeks pass in seed 2, and seed 6 takes backups from WAL summaries.
+        String fixed = Effort.atLeast(2) ? "1-" + Effort.scaled(4, 200) : "1-3,6";
+        return Arrays.stream(System.getProperty("tidemark.seeds", fixed).split(",", -1))
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
@@ -38,6 +39,9 @@ final class HistoryTest {
     void everyRestore_hasExactlyTheRowsOfItsTarget(long seed) throws Exception {
         Layout layout = Layout.drawn(Histories.random(seed));
         // This choice draws nothing, so that it does not change the steps of a seed.
-        histories.run(seed, seed % 3 == 0 ? layout.withSummaries() : layout, history -> history.drawSteps(STEPS));
+        histories.run(
+                seed,
+                seed % 3 == 0 ? layout.withSummaries() : layout.beginningWith(14 + (int) (seed % 3)),
+                history -> history.drawSteps(STEPS));
     }
 }

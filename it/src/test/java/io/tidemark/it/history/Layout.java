@@ -13,6 +13,7 @@ import java.util.Random;
  * @param processors how many processors Java sees
  * @param encrypted whether pg_tde encrypts tables and WAL
  * @param summaries whether backups read only what the WAL summaries name
+ * @param major the version of PostgreSQL before the first upgrade
  */
 record Layout(
         Wal wal,
@@ -23,7 +24,8 @@ record Layout(
         boolean daemon,
         int processors,
         boolean encrypted,
-        boolean summaries) {
+        boolean summaries,
+        int major) {
     /** A layout whose backups compare pages. */
     Layout(
             Wal wal,
@@ -34,13 +36,28 @@ record Layout(
             boolean daemon,
             int processors,
             boolean encrypted) {
-        this(wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, false);
+        this(wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, false, 17);
     }
 
     /** Returns the same layout with {@code backup.changes: summaries}. */
     Layout withSummaries() {
         return new Layout(
-                wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, true);
+                wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, true, major);
+    }
+
+    /** Returns the same layout on another version, unless it needs pg_tde. */
+    Layout beginningWith(int version) {
+        return new Layout(
+                wal,
+                tablespace,
+                linkedConfiguration,
+                repositories,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                summaries,
+                encrypted ? major : version);
     }
 
     /** Where {@code pg_wal} is. */

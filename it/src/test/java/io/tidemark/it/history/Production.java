@@ -1,8 +1,10 @@
 package io.tidemark.it.history;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.MajorUpgrade;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.PgTde;
+import io.tidemark.it.cluster.TestClock;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.it.kmip.PyKmip;
@@ -42,8 +44,9 @@ final class Production implements AutoCloseable {
     private final TestEnvironment environment;
     private final Layout layout;
     private final Cluster cluster;
-    private final PostgresServer server;
+    private final TestClock clock;
     private final @Nullable KmsServer kms;
+    private PostgresServer server;
     private @Nullable Path mounted;
     private @Nullable Connection session;
     private @Nullable Outage outage;
@@ -54,6 +57,8 @@ final class Production implements AutoCloseable {
         this.layout = layout;
         kms = layout.keyServer() ? PyKmip.startedIn(environment.scratch().readable(environment.nextName())) : null;
         cluster = Cluster.withProcessors(environment, layout.repositories(), layout.processors());
+        clock = environment.clock();
+        cluster.withClock(clock).major(layout.major());
         if (layout.encrypted()) {
             cluster.withPgTde().withOtherPrincipalKey();
         }
@@ -75,8 +80,6 @@ final class Production implements AutoCloseable {
                                 + cluster.product().archiveCommand(),
                         "fsync",
                         "off",
-                        "summarize_wal",
-                        layout.summaries() ? "on" : "off",
                         "wal_retrieve_retry_interval",
                         "100ms",
                         "min_wal_size",
@@ -84,6 +87,9 @@ final class Production implements AutoCloseable {
                 layout.wal() == Layout.Wal.LINKED
                         ? new String[] {"--wal-segsize=1", "--waldir=" + cluster.newDirectory("wal")}
                         : new String[] {"--wal-segsize=1"});
+        if (layout.summaries()) {
+            server.configure(Map.of("summarize_wal", "on"));
+        }
         if (layout.wal() == Layout.Wal.MOUNTED) {
             mountWal();
         }
@@ -139,6 +145,42 @@ final class Production implements AutoCloseable {
             throw new AssertionError(
                     "the daemon has ended\n" + daemon.outcome(Duration.ZERO).said());
         }
+    }
+
+    /** Upgrades to the next major version. The new server is not started. */
+    MajorUpgrade upgrade() throws IOException, SQLException {
+        disconnect();
+        MajorUpgrade upgrade = MajorUpgrade.inPlace(cluster, server, cluster.major() + 1);
+        server = upgrade.server();
+        return upgrade;
+    }
+
+    /** Goes back to the old server, which is not started. */
+    void rollBack(MajorUpgrade upgrade) throws IOException, SQLException {
+        disconnect();
+        server = upgrade.rollBack();
+        deleteTablespacesOfOtherVersions();
+    }
+
+    /** Does what pg_upgrade's script delete_old_cluster.sh does. */
+    void deleteOld(MajorUpgrade upgrade) throws IOException {
+        unmount();
+        ScratchDirectory.delete(upgrade.oldData());
+        deleteTablespacesOfOtherVersions();
+    }
+
+    private void deleteTablespacesOfOtherVersions() throws IOException {
+        for (Path directory : directories()) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                entries.filter(entry ->
+                                entry.getFileName().toString().matches("PG_(?!" + cluster.major() + ")[0-9]+_[0-9]+"))
+                        .forEach(ScratchDirectory::delete);
+            }
+        }
+    }
+
+    TestClock clock() {
+        return clock;
     }
 
     Layout layout() {

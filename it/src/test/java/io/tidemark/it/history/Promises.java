@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What {@code tidemark info} calls recoverable at one moment. */
+/** What {@code tidemark info} calls recoverable at one moment: the windows of one system, and the backups of all. */
 record Promises(List<Window> windows, List<Backup> backups) {
     /** The recovery window of one repository. */
     record Window(Instant from, Instant until) {}
@@ -20,6 +20,10 @@ record Promises(List<Window> windows, List<Backup> backups) {
     record Backup(String repository, String label, boolean kept) {}
 
     static Promises of(History history) throws IOException {
+        return of(history, history.era());
+    }
+
+    static Promises of(History history, Era era) throws IOException {
         List<Window> windows = new ArrayList<>();
         List<Backup> backups = new ArrayList<>();
         for (String line :
@@ -30,7 +34,8 @@ record Promises(List<Window> windows, List<Backup> backups) {
             }
             for (JsonElement element : repository.getAsJsonArray("systems")) {
                 JsonObject system = element.getAsJsonObject();
-                if (system.has("recoverableFrom")
+                if (system.get("system").getAsString().equals(era.system())
+                        && system.has("recoverableFrom")
                         && !system.get("recoverableFrom").isJsonNull()) {
                     windows.add(new Window(time(system, "recoverableFrom"), time(system, "recoverableUntil")));
                 }

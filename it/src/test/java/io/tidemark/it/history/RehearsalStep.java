@@ -40,8 +40,13 @@ final class RehearsalStep {
         words.addAll(target.words());
         words.addAll(new Restores(history).keyOptions());
 
+        Restores.awaitCleanEnd(history, target);
         boolean mayMeetAGap = Restores.mayMeetAGap(history, target);
         Programs.Outcome outcome = history.tidemark(words);
+        if (Restores.rightlyAsksForTheSystem(history, words, outcome)) {
+            outcome = history.tidemark(
+                    History.words(words, "--system-identifier", history.era().system()));
+        }
 
         boolean planned = outcome.output().contains("backup      ");
         boolean promised = Accidents.mayPromote(history)

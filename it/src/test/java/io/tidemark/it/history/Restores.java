@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,15 @@ final class Restores {
     private final History history;
     private final Production production;
 
+    private final Era era;
+
     Restores(History history) {
+        this(history, history.era());
+    }
+
+    /** @param era the one that the targets are in */
+    Restores(History history, Era era) {
+        this.era = era;
         this.history = history;
         this.production = history.production();
     }
@@ -177,7 +184,10 @@ final class Restores {
                 .as("the restore has succeeded")
                 .isTrue();
         production.linkConfiguration(production.data());
-        history.ledger().goOnFrom(verified(production.server(), target, null), Instant.now());
+        history.ledger()
+                .goOnFrom(
+                        verified(production.server(), target, null),
+                        production.clock().now());
     }
 
     /** Restores over production, which is stopped. That must succeed. */
@@ -204,7 +214,10 @@ final class Restores {
         if (production.hasMountedWal()) {
             assertThat(Mounts.below(production.data())).as("mount points").containsExactly(wal);
         }
-        history.ledger().goOnFrom(verified(production.server(), target, null), Instant.now());
+        history.ledger()
+                .goOnFrom(
+                        verified(production.server(), target, null),
+                        production.clock().now());
     }
 
     /**
@@ -216,9 +229,12 @@ final class Restores {
      */
     private boolean restored(List<String> options, Target target, List<Path> directories, UnaryOperator<String> place)
             throws IOException {
-        boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history));
-        boolean mayMeetAGap =
-                mayMeetAGap(history, target) && !options.contains("--in-place") && !options.contains("--delta");
+        boolean isCopy = !options.contains("--in-place") && !options.contains("--delta");
+        if (isCopy) {
+            awaitCleanEnd(history, target);
+        }
+        boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history, era));
+        boolean mayMeetAGap = isCopy && mayMeetAGap(history, target);
         List<String> words = new ArrayList<>(List.of("restore"));
         words.addAll(options);
         Map<Path, String> before = listing(directories);
@@ -238,6 +254,8 @@ final class Restores {
                 Path files = Path.of(inTheWay.group(1));
                 Files.move(files, production.cluster().directory().resolve(production.newName("moved")));
                 before = listing(directories);
+            } else if (rightlyAsksForTheSystem(history, words, outcome)) {
+                words.addAll(List.of("--system-identifier", era.system()));
             } else if (outcome.errors().contains("--timeline") && !words.contains("--timeline")) {
                 words.addAll(List.of("--timeline", Long.toString(target.timeline())));
             } else {
@@ -253,14 +271,30 @@ final class Restores {
      * The history file of a promotion may be archived while the WAL before it still waits, also without an outage. Until that WAL
      * follows, the archive has no clean end.
      */
-    static boolean mayMeetAGap(History history, Target target) throws IOException {
-        Path status = history.production().data().resolve("pg_wal/archive_status");
-        if (!target.words().isEmpty() || !Files.isDirectory(status)) {
-            return false;
+    static void awaitCleanEnd(History history, Target target) throws IOException {
+        if (target.words().isEmpty()
+                && history.isHealthy()
+                && history.production().server().isRunning()) {
+            try {
+                History.awaitArchiver(history.production().session());
+            } catch (SQLException lost) {
+                throw new IOException(lost);
+            }
         }
-        try (Stream<Path> files = Files.list(status)) {
-            return files.anyMatch(file -> file.toString().endsWith(".ready"));
-        }
+    }
+
+    /** That WAL cannot follow while archive_command fails. */
+    static boolean mayMeetAGap(History history, Target target) {
+        return target.words().isEmpty() && history.production().outage() == Production.Outage.ARCHIVING;
+    }
+
+    /** After a rollback, two systems can have the same time, position or transaction. The latest state is never in doubt here. */
+    static boolean rightlyAsksForTheSystem(History history, List<String> words, Programs.Outcome outcome) {
+        return history.wasRolledBack()
+                && outcome.exit() == 2
+                && outcome.errors().contains("--system-identifier")
+                && !words.contains("--system-identifier")
+                && Stream.of("--time", "--lsn", "--xid").anyMatch(words::contains);
     }
 
     /** Returns the size and the time of the last change of everything in these directories. */

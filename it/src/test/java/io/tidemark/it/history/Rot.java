@@ -79,7 +79,8 @@ final class Rot {
             String timeline =
                     String.format(Locale.ROOT, "%08X", history.ledger().archivedTimeline());
             files.stream()
-                    .filter(file -> file.toString().matches(".*/wal/" + timeline + "/.*/[0-9A-F]{24}"))
+                    .filter(file -> file.toString()
+                            .matches(".*/" + history.era().system() + "/wal/" + timeline + "/.*/[0-9A-F]{24}"))
                     .reduce((first, second) -> second)
                     .ifPresent(needed::add);
             return needed;

@@ -32,6 +32,11 @@ enum Step {
     BEGIN_OUTAGE(4, History::isHealthy, Accidents::beginOutage),
     END_OUTAGE(4, history -> !history.isHealthy(), Accidents::endOutage),
 
+    UPGRADE(2, Upgrades::isPossible, Upgrades::upgrade),
+    UPGRADE_AND_ROLL_BACK(1, Upgrades::isPossible, Upgrades::upgradeAndRollBack),
+    WEEKS_PASS(3, Weeks::mayPass, Weeks::pass),
+
+    RESTORE_EARLIER_SYSTEM(3, history -> !history.endedEras().isEmpty(), Upgrades::restoreEarlierSystem),
     RESTORE_COPY(5, history -> true, history -> new Restores(history).copy()),
     REHEARSE(2, history -> true, RehearsalStep::run),
     RESTORE_PRODUCTION(6, history -> true, history -> new Restores(history).production()),
@@ -59,6 +64,15 @@ enum Step {
     /** Returns how many lots the step has in the next draw; 0 if it is not possible now. */
     int weight(History history) {
         return possible.test(history) ? weight : 0;
+    }
+
+    /** Returns for how many steps this one counts, so that histories take about equally long. */
+    int length() {
+        return switch (this) {
+            case UPGRADE, UPGRADE_AND_ROLL_BACK -> 4;
+            case WEEKS_PASS -> 3;
+            default -> 1;
+        };
     }
 
     void run(History history) throws Exception {
