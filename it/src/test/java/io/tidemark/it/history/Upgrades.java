@@ -16,8 +16,17 @@ final class Upgrades {
     static boolean isPossible(History history) {
         return history.isHealthy()
                 && (history.layout().encrypted()
-                        ? !history.layout().tablespace()
+                        ? !history.layout().tablespace() && isOnFirstTimeline(history)
                         : history.production().cluster().major() < MajorUpgrade.NEWEST);
+    }
+
+    /** The keys of pg_tde's WAL belong to timelines. After a promotion, pg_tde_upgrade has failed to read the WAL that it wrote on timeline 1. */
+    private static boolean isOnFirstTimeline(History history) {
+        try {
+            return CommitLedger.timeline(history.production().session()) == 1;
+        } catch (SQLException lost) {
+            throw new AssertionError(lost);
+        }
     }
 
     static void upgrade(History history) throws IOException, SQLException {
