@@ -49,8 +49,7 @@ public final class InitCommand implements Verb {
 
     @Option(
             names = "--new-system",
-            description =
-                    "Accept the data directory's system as production, after pg_upgrade or its rollback.")
+            description = "Accept the data directory's system as production, after pg_upgrade or its rollback.")
     boolean newSystem;
 
     @Option(

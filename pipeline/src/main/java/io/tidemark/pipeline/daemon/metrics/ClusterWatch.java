@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.daemon.metrics;
 
-
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
