@@ -87,7 +87,7 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                                 : "")
                         + (slot == null
                                 ? ""
-                                : ". If you have stopped streaming for good: SELECT pg_drop_replication_slot('"
+                                : ". If you have stopped streaming for good: SELECT pg_catalog.pg_drop_replication_slot('"
                                         + slot.name() + "');"));
     }
 
@@ -96,6 +96,6 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
                 NAME,
                 "slot \"" + slot.name() + "\" can fill pg_wal: it keeps " + (slot.retainedBytes() >> 20)
                         + " MiB of WAL now, and has no limit",
-                "choose a size that the disk has room for: ALTER SYSTEM SET max_slot_wal_keep_size = '10GB'; SELECT pg_reload_conf();");
+                "choose a size that the disk has room for: ALTER SYSTEM SET max_slot_wal_keep_size = '10GB'; SELECT pg_catalog.pg_reload_conf();");
     }
 }

@@ -65,7 +65,7 @@ public record SynchronousProbe(
                     FailureKind.POSTGRES,
                     "commits need not wait for the receiver: synchronous_standby_names is '" + names + "'",
                     "ALTER SYSTEM SET synchronous_standby_names = '\"" + slot
-                            + "\"'; SELECT pg_reload_conf(); with a synchronous standby too: 'FIRST 2 (STANDBY, \""
+                            + "\"'; SELECT pg_catalog.pg_reload_conf(); with a synchronous standby too: 'FIRST 2 (STANDBY, \""
                             + slot + "\")'"));
         }
         return level.equals("off") || level.equals("local")
@@ -73,7 +73,7 @@ public record SynchronousProbe(
                         NAME,
                         FailureKind.POSTGRES,
                         "commits do not wait for the receiver: synchronous_commit is " + level,
-                        "ALTER SYSTEM SET synchronous_commit = on; SELECT pg_reload_conf();"))
+                        "ALTER SYSTEM SET synchronous_commit = on; SELECT pg_catalog.pg_reload_conf();"))
                 : Optional.empty();
     }
 
@@ -82,7 +82,7 @@ public record SynchronousProbe(
             report.fail(
                     FailureKind.POSTGRES,
                     "all commits hang: they wait for the receiver \"" + slot + "\", which is not connected",
-                    "start tidemark receive --synchronous. To go on without it: ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_reload_conf();");
+                    "start tidemark receive --synchronous. To go on without it: ALTER SYSTEM RESET synchronous_standby_names; SELECT pg_catalog.pg_reload_conf();");
             return;
         }
         await(connection.query(EXCEPTIONS))

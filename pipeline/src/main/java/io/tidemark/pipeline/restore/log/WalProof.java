@@ -136,7 +136,7 @@ public final class WalProof {
     /** @param reached all that was committed before this time is in the WAL; null if no record has a time */
     public void requireAtLeast(@Nullable Instant reached) {
         String hint = "does another repository have newer WAL? was something deleted? If the origin still runs, `SELECT"
-                + " pg_switch_wal()` there archives the rest";
+                + " pg_catalog.pg_switch_wal()` there archives the rest";
         RecoveryTarget atLeast = request.atLeast();
         if (atLeast instanceof RecoveryTarget.Position position && end().isBefore(position.lsn())) {
             throw new RefusedForSafety(

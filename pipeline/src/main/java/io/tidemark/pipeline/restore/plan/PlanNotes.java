@@ -97,7 +97,7 @@ final class PlanNotes {
             case PAUSE ->
                 List.of(
                         "at the target the server pauses, read-only, and locks of transactions that are open there stay: a SELECT on a"
-                                + " table that one of them drops or alters waits forever. `SELECT pg_wal_replay_resume()` ends that and promotes"
+                                + " table that one of them drops or alters waits forever. `SELECT pg_catalog.pg_wal_replay_resume()` ends that and promotes"
                                 + " the server; --action promote does it at once");
             case SHUTDOWN -> List.of();
         };

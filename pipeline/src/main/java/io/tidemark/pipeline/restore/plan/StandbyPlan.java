@@ -42,7 +42,7 @@ record StandbyPlan(Standby standby, Draft draft) {
                     "timeline " + draft.path().timeline().number()
                             + " has no WAL in the archive yet, and the one before it has WAL after " + fork
                             + ", where it was left: a standby would replay that, and could never follow the primary",
-                    "run SELECT pg_switch_wal() on the primary, and restore when that segment is archived");
+                    "run SELECT pg_catalog.pg_switch_wal() on the primary, and restore when that segment is archived");
         });
     }
 
@@ -54,8 +54,8 @@ record StandbyPlan(Standby standby, Draft draft) {
                         : ", and then streams from its primary")
                 + ". Once it is promoted, it archives as the origin does");
         if (!standby.slot().isEmpty()) {
-            notes.add("the primary must have the slot: SELECT pg_create_physical_replication_slot('" + standby.slot()
-                    + "', true)");
+            notes.add("the primary must have the slot: SELECT pg_catalog.pg_create_physical_replication_slot('"
+                    + standby.slot() + "', true)");
         }
         if (!isNewest()) {
             notes.add("the archive has a later timeline than "
