@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.pipeline.RecordedCluster.Ended;
+import io.tidemark.pipeline.catalog.testing.Harm;
 import io.tidemark.pipeline.engine.operation.upkeep.VerifyOperation;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;

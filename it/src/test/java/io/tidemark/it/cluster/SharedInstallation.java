@@ -3,11 +3,11 @@ package io.tidemark.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.child.PostgresClients;
-import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.host.Installation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

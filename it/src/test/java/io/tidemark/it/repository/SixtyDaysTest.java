@@ -9,7 +9,7 @@ import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.Ledger;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.pipeline.Harm;
+import io.tidemark.pipeline.catalog.testing.Harm;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.wal.MadeSegment;
 import io.tidemark.sinks.testing.MemoryStore;

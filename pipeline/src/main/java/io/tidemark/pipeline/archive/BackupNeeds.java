@@ -4,10 +4,10 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
@@ -63,7 +63,8 @@ final class BackupNeeds {
 
     private boolean isPassedOver(Throwable error) {
         return unreadable == Unreadable.PASSED_OVER
-                && (error instanceof NotInThisVersion || io.tidemark.pipeline.catalog.Unreadable.isDamaged(error));
+                && (error instanceof NotInThisVersion
+                        || io.tidemark.pipeline.catalog.sealed.Unreadable.isDamaged(error));
     }
 
     /**

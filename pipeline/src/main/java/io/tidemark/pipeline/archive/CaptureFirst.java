@@ -2,12 +2,12 @@ package io.tidemark.pipeline.archive;
 
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.CaptureMemory;
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.WalState;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.config.TdeSettings.InternalKeys;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;

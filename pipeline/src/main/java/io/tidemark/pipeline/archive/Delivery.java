@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.WalState;
+import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;

@@ -6,7 +6,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.wal.TimelineHistory;

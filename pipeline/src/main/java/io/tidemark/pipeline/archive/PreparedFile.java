@@ -2,9 +2,9 @@ package io.tidemark.pipeline.archive;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.keyset.NameDigest;
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.util.function.Supplier;

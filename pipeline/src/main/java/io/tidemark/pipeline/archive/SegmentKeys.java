@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.WalState;
+import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.tde.OpenedFiles;

@@ -53,7 +53,7 @@ public final class ServerKeys {
         return settings;
     }
 
-    PrincipalKeys principals() {
+    public PrincipalKeys principals() {
         return principals.get();
     }
 

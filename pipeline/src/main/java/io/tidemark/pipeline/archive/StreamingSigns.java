@@ -1,17 +1,15 @@
 package io.tidemark.pipeline.archive;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,19 +23,9 @@ import java.util.stream.Stream;
  */
 record StreamingSigns(Path directory) {
 
-    private static final int START_TIME_LINE = 2;
-
     /** Returns when the server was started; empty if it does not run. */
     Optional<Instant> serverStart() {
-        try {
-            List<String> lines = Files.readAllLines(directory.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1);
-            return lines.size() > START_TIME_LINE
-                    ? Optional.of(Instant.ofEpochSecond(
-                            Long.parseLong(lines.get(START_TIME_LINE).strip())))
-                    : Optional.empty();
-        } catch (IOException | NumberFormatException | DateTimeException unknown) {
-            return Optional.empty();
-        }
+        return PostmasterPid.ifReadable(directory).flatMap(PostmasterPid::started);
     }
 
     /** Returns whether a segment was written after a time. */

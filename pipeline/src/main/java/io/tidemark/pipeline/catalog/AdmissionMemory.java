@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog;
 
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import reactor.core.publisher.Mono;
 
 /**

@@ -2,6 +2,8 @@ package io.tidemark.pipeline.catalog;
 
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
+import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.sinks.ObjectStore;
 

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.catalog;
 
 import com.google.gson.JsonObject;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,6 +1,11 @@
 package io.tidemark.pipeline.catalog;
 
 import io.tidemark.crypto.AuthenticationFailed;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.sinks.DamagedObject;

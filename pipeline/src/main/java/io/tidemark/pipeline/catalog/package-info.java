@@ -1,7 +1,7 @@
 /**
- * Names, reads and writes the objects of a repository.
- * Start with {@link io.tidemark.pipeline.catalog.ObjectNames}, {@link io.tidemark.pipeline.catalog.Repository}, which is an opened
- * repository, and {@link io.tidemark.pipeline.catalog.SealedObjects}.
+ * Opens a repository, and knows which systems it holds.
+ * Start with {@link io.tidemark.pipeline.catalog.Repository}, which is an opened repository. Of the packages below, {@code layout} names
+ * its objects, {@code sealed} reads and writes them, and {@code segments} reads WAL. The others each answer one kind of question.
  * Flow: ObjectStore -> RepositoryMarker -> Repository -> SealedObjects -> Facts and files. This package decides nothing about what to
  * archive, keep or restore, and fetches no keys.
  * Source: docs/FORMAT.md.

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.check;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.server.ServerAccess;

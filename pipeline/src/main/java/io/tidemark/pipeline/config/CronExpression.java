@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.config;
 
-import io.tidemark.pipeline.config.declaration.Quantity;
-import io.tidemark.pipeline.config.declaration.Setting;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -38,7 +36,7 @@ public final class CronExpression {
         /** Returns the allowed values as bits; 0 if the text is not a valid field. */
         long bits(String field) {
             long bits = 0;
-            for (String part : Setting.split(field, ',')) {
+            for (String part : Parts.of(field, ',')) {
                 long more = bitsOfPart(part);
                 if (more == 0) {
                     return 0;
@@ -92,7 +90,7 @@ public final class CronExpression {
 
     /** Returns empty if the text is not valid, or names a date that never comes, such as 30 February. */
     public static Optional<CronExpression> parse(String text) {
-        List<String> fields = new ArrayList<>(Setting.split(text.replace('\t', ' '), ' '));
+        List<String> fields = new ArrayList<>(Parts.of(text.replace('\t', ' '), ' '));
         fields.removeIf(String::isEmpty);
         if (fields.size() != FIELDS.size()) {
             return Optional.empty();

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,6 @@ public final class BackgroundStart {
     private static final Duration BETWEEN_STARTS = Duration.ofMinutes(1);
     private static final Duration LONGEST_START = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /**
-     * The line of {@code postmaster.pid} with the server's status, counted from 0: {@code LOCK_FILE_LINE_PM_STATUS} in
-     * PostgreSQL.
-     */
-    private static final int STATUS_LINE = 7;
 
     private final Program program;
     private final List<SocketPlace> places;
@@ -81,7 +78,7 @@ public final class BackgroundStart {
             if (whyNot == null) {
                 places.get(0).make();
                 touch(places.get(0).lastStart());
-                run(isPostmaster(lines(dataDirectory.resolve("postmaster.pid"))) ? "--start-kept" : "--start");
+                run(isPostmaster(dataDirectory) ? "--start-kept" : "--start");
             } else {
                 events.report(Event.of(DaemonEvent.NOT_STARTED).with("why", whyNot));
             }
@@ -103,11 +100,11 @@ public final class BackgroundStart {
         if (!Files.isExecutable(program.client())) {
             return "there is no " + program.client();
         }
-        List<String> server = lines(dataDirectory.resolve("postmaster.pid"));
+        Optional<PostmasterPid> server = PostmasterPid.ifReadable(dataDirectory);
         if (server.isEmpty()) {
             return "no server runs in " + dataDirectory;
         }
-        if (server.size() > STATUS_LINE && server.get(STATUS_LINE).strip().equals("stopping")) {
+        if (server.get().isStopping()) {
             return "the server is stopping";
         }
         for (SocketPlace place : places) {
@@ -122,12 +119,13 @@ public final class BackgroundStart {
      * Returns whether PostgreSQL may be process 1, as in many containers. It would then adopt the daemon, and restart all sessions if that is
      * killed. So the client puts a keeper between the two.
      */
-    private boolean isPostmaster(List<String> server) throws IOException {
+    private boolean isPostmaster(Path dataDirectory) throws IOException {
         String first = String.join("", lines(processes.resolve("1/comm"))).strip();
         return first.equals("postgres")
                 || first.equals("postmaster")
-                || server.isEmpty()
-                || server.get(0).strip().equals("1");
+                || PostmasterPid.ifReadable(dataDirectory)
+                        .map(server -> server.pid().equals(Optional.of(1L)))
+                        .orElse(true);
     }
 
     /** Returns the lines of the file; none if it does not exist, or this user may not read it. */

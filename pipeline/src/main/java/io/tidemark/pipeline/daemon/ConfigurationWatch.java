@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.daemon;
 
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.config.DaemonRules;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.MetricsAddress;

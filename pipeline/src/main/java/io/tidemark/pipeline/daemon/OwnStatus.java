@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.daemon;
 
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.daemon.DaemonSetup.Kind;
 import java.nio.file.Path;

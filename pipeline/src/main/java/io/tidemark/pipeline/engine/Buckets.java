@@ -3,7 +3,7 @@ package io.tidemark.pipeline.engine;
 import io.tidemark.kmip.KmipException.FilesUnusable;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.KeyLikeText;
 import io.tidemark.pipeline.config.RepositoryPlace.Bucket;
 import io.tidemark.pipeline.config.RepositoryPlace.BucketIdentity;

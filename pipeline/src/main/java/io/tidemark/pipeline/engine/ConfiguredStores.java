@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.backup.BackupSettings;
+import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;

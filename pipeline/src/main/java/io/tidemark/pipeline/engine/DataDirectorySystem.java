@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.engine;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.PgControl;

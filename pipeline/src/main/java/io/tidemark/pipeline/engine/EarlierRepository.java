@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.engine;
 
 import io.netty.buffer.ByteBuf;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;

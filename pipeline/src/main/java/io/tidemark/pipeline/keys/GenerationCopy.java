@@ -2,8 +2,8 @@ package io.tidemark.pipeline.keys;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ObjectStore;
 import reactor.core.publisher.Flux;

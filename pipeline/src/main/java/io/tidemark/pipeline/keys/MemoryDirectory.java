@@ -2,10 +2,10 @@ package io.tidemark.pipeline.keys;
 
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.keys;
 
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import reactor.core.publisher.Mono;
 
 /**

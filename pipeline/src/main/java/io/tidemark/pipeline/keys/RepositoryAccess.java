@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.keys;
 
-import io.tidemark.pipeline.catalog.EncryptedSegments;
-import io.tidemark.pipeline.catalog.Keyring;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SealedObjects.DamageWitness;
 import io.tidemark.pipeline.catalog.SmallObject;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.EncryptedSegments;
+import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects.DamageWitness;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;

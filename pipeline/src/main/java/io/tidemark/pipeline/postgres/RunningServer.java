@@ -2,12 +2,10 @@ package io.tidemark.pipeline.postgres;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,10 +16,6 @@ public final class RunningServer {
      * loaded and shared memory is allocated. Source: PostgreSQL 17, {@code PostmasterMain} and {@code CreateLockFile}.
      */
     private static final Duration LONGEST_START = Duration.ofSeconds(5);
-
-    private static final int STARTED_LINE = 2;
-    private static final int PORT_LINE = 3;
-    private static final int SOCKET_LINE = 4;
 
     private RunningServer() {}
 
@@ -59,10 +53,9 @@ public final class RunningServer {
         if (pid.isEmpty()) {
             return Optional.empty();
         }
-        List<String> lines = lines(dataDirectory.resolve("postmaster.pid"));
-        return lines.size() <= STARTED_LINE
-                ? Optional.empty()
-                : Optional.of(new Run(pid.get(), lines.get(STARTED_LINE).strip()));
+        return PostmasterPid.read(dataDirectory)
+                .started()
+                .map(time -> new Run(pid.get(), Long.toString(time.getEpochSecond())));
     }
 
     /**
@@ -76,15 +69,11 @@ public final class RunningServer {
         if (on(dataDirectory).isEmpty()) {
             return false;
         }
-        List<String> lines = lines(dataDirectory.resolve("postmaster.pid"));
-        if (lines.size() <= PORT_LINE || !lines.get(STARTED_LINE).strip().matches("[0-9]{1,12}")) {
-            return false;
-        }
-        Instant began =
-                Instant.ofEpochSecond(Long.parseLong(lines.get(STARTED_LINE).strip()));
-        return lines.get(PORT_LINE).strip().equals(Integer.toString(port))
-                && !started.isBefore(began)
-                && started.isBefore(began.plus(LONGEST_START));
+        PostmasterPid file = PostmasterPid.read(dataDirectory);
+        return file.port().equals(Integer.toString(port))
+                && file.started()
+                        .filter(began -> !started.isBefore(began) && started.isBefore(began.plus(LONGEST_START)))
+                        .isPresent();
     }
 
     /**
@@ -93,50 +82,35 @@ public final class RunningServer {
      * @throws RefusedForSafety if the file cannot be understood
      */
     public static Optional<Long> on(Path dataDirectory) throws IOException {
-        Path file = dataDirectory.resolve("postmaster.pid");
+        Path file = dataDirectory.resolve(PostmasterPid.NAME);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        String first = lines(file).get(0).strip();
-        if (!first.matches("-?[1-9][0-9]{0,9}")) {
-            throw new RefusedForSafety(
-                    file + " does not say which process runs here",
-                    "make sure that no server runs on this directory, in a container or on another host either, then move the"
-                            + " file away: two servers on one directory destroy it");
-        }
-        // A single-user server writes its process id with a minus.
-        long pid = Math.abs(Long.parseLong(first));
+        long pid = PostmasterPid.read(dataDirectory)
+                .pid()
+                .orElseThrow(() -> new RefusedForSafety(
+                        file + " does not say which process runs here",
+                        "make sure that no server runs on this directory, in a container or on another host either, then move the"
+                                + " file away: two servers on one directory destroy it"));
         return isAlive(pid) && !runsElsewhere(pid, dataDirectory) ? Optional.of(pid) : Optional.empty();
-    }
-
-    /** The second line is the data directory's path, which may contain any byte but a line feed. */
-    static List<String> lines(Path file) throws IOException {
-        return List.of(Files.readString(file, StandardCharsets.ISO_8859_1).split("\n", -1));
     }
 
     /** Returns host and port of the server's Unix socket, or of the loopback address if it has none. Empty if no server runs there. */
     public static Optional<Map<String, String>> address(Path dataDirectory) throws IOException {
-        List<String> lines = on(dataDirectory).isEmpty() ? List.of() : lines(dataDirectory.resolve("postmaster.pid"));
-        if (lines.size() <= SOCKET_LINE) {
+        if (on(dataDirectory).isEmpty()) {
             return Optional.empty();
         }
-        String socket = lines.get(SOCKET_LINE).strip();
-        return Optional.of(
-                socket.isEmpty()
-                        ? Map.of(
-                                "host",
-                                "127.0.0.1",
-                                "port",
-                                lines.get(PORT_LINE).strip(),
-                                "sslmode",
-                                "prefer")
-                        : Map.of(
-                                "host",
-                                socket.startsWith("@")
-                                        ? socket
-                                        : dataDirectory.resolve(socket).toString(),
-                                "port",
-                                lines.get(PORT_LINE).strip()));
+        PostmasterPid file = PostmasterPid.read(dataDirectory);
+        if (file.port().isEmpty()) {
+            return Optional.empty();
+        }
+        String socket = file.socketDirectory();
+        if (socket.isEmpty()) {
+            return Optional.of(Map.of("host", "127.0.0.1", "port", file.port(), "sslmode", "prefer"));
+        }
+        String host =
+                socket.startsWith("@") ? socket : dataDirectory.resolve(socket).toString();
+        return Optional.of(Map.of("host", host, "port", file.port()));
     }
 
     private static boolean isAlive(long pid) {

@@ -31,8 +31,6 @@ public record ServerSigns(Verdict verdict, String why) {
     private static final Path PROCESSES = Path.of("/proc");
     /** PID_MAX_LIMIT of Linux. No process on any host has a higher number. */
     private static final long HIGHEST_PID = 4_194_304;
-    /** Source: PostgreSQL 17, LOCK_FILE_LINE_SHMEM_KEY (pidfile.h). */
-    private static final int SHARED_MEMORY_LINE = 6;
 
     private static final Set<String> PROGRAMS = Set.of("postgres", "postmaster");
     /** File systems that only one host can have mounted. */
@@ -53,25 +51,24 @@ public record ServerSigns(Verdict verdict, String why) {
                 return new ServerSigns(Verdict.RUNS, runs + " (process " + process.getKey() + ")");
             }
         }
-        Path file = dataDirectory.resolve("postmaster.pid");
+        Path file = dataDirectory.resolve(PostmasterPid.NAME);
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return NONE;
         }
-        List<String> lines = RunningServer.lines(file);
-        // A single-user server writes its process id with a minus.
-        String pid = lines.get(0).strip().replaceFirst("^-", "");
-        boolean isNumber = pid.matches("[0-9]{1,10}");
-        OptionalLong attached = isNumber ? attached(lines, pid) : OptionalLong.empty();
+        PostmasterPid content = PostmasterPid.read(dataDirectory);
+        Optional<Long> pid = content.pid();
+        OptionalLong attached = pid.isPresent() ? attached(content, pid.get().toString()) : OptionalLong.empty();
         if (attached.orElse(0) > 0) {
             return new ServerSigns(
                     Verdict.RUNS, runs + ": " + attached.getAsLong() + " processes use its shared memory");
         }
-        if (attached.isPresent() || (isNumber && Long.parseLong(pid) > HIGHEST_PID) || isOlderThanBoot(file)) {
+        if (attached.isPresent() || pid.orElse(0L) > HIGHEST_PID || isOlderThanBoot(file)) {
             return NONE;
         }
         return new ServerSigns(
                 Verdict.MAY_RUN,
-                "postmaster.pid says that " + runs + (isNumber ? " (process " + pid + ")" : "")
+                "postmaster.pid says that " + runs
+                        + pid.map(number -> " (process " + number + ")").orElse("")
                         + ", and nothing here shows that it has ended: it may run in another container or on another host");
     }
 
@@ -115,8 +112,8 @@ public record ServerSigns(Verdict verdict, String why) {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
             for (Path process : processes) {
                 try {
-                    if (PROGRAMS.contains(
-                            RunningServer.lines(process.resolve("comm")).get(0))) {
+                    if (PROGRAMS.contains(Files.readString(process.resolve("comm"), StandardCharsets.ISO_8859_1)
+                            .split("\n", -1)[0])) {
                         found.put(Long.valueOf(process.getFileName().toString()), process.resolve("cwd"));
                     }
                 } catch (IOException endedOrHidden) {
@@ -140,9 +137,9 @@ public record ServerSigns(Verdict verdict, String why) {
      * Returns how many processes use the shared memory that the file names. It outlives a server that was killed. Empty if it is
      * not visible from here. Source: proc(5), and PostgreSQL 17, {@code PGSharedMemoryIsInUse}.
      */
-    private static OptionalLong attached(List<String> pidFile, String pid) throws IOException {
+    private static OptionalLong attached(PostmasterPid pidFile, String pid) throws IOException {
         Path segments = PROCESSES.resolve("sysvipc/shm");
-        String[] named = words(pidFile.size() > SHARED_MEMORY_LINE ? pidFile.get(SHARED_MEMORY_LINE) : "");
+        String[] named = words(pidFile.sharedMemory());
         if (named.length != 2 || !named[0].matches("[0-9]{1,20}") || !Files.isReadable(segments)) {
             return OptionalLong.empty();
         }

@@ -3,8 +3,8 @@ package io.tidemark.pipeline.receive;
 import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.StreamedSegments;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.sinks.ObjectName;
 import java.util.Set;
 

@@ -2,12 +2,12 @@ package io.tidemark.pipeline.restore;
 
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
-import io.tidemark.pipeline.restore.plan.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 /**
  * Restores a cluster: first makes a plan, then a data directory in which PostgreSQL starts and recovers to the target.
- * Start with {@link Restore}, whose Javadoc lists the steps. {@link RestoreRequest} is what the user asked for.
+ * Start with {@link Restore}, whose Javadoc lists the steps. {@link io.tidemark.pipeline.restore.request.RestoreRequest} is what the user asked for.
  * Flow: RestoreRequest -> Restore.plan -> RestorePlanner -> PlanCompletion -> RestorePlan -> Restore.run -> Restoration ->
  * FileRestorer.
  * Never writes before the plan is complete, never outside of the directories that the plan names, and never over existing files unless

@@ -4,8 +4,8 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;

@@ -10,7 +10,7 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange.Encryption;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

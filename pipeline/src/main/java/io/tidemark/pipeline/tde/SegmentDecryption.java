@@ -4,11 +4,11 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.EncryptedSegments;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.sealed.EncryptedSegments;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.WalCipherStage;
@@ -39,7 +39,7 @@ public final class SegmentDecryption implements EncryptedSegments {
     }
 
     @Override
-    public Flux<ByteBuf> decrypted(SealedObjects objects, List<StoredSegments.Form> forms) {
+    public Flux<ByteBuf> decrypted(SealedObjects objects, List<SegmentForm> forms) {
         return Flux.defer(() -> {
             List<AsFoundSegment> found = forms.stream()
                     .map(form -> AsFoundSegment.of(form.name(), form.facts()))

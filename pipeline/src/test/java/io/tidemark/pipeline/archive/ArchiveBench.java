@@ -9,15 +9,15 @@ import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.FixedKeyring;
-import io.tidemark.pipeline.catalog.Keyring;
-import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.SealedBody;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.testing.FixedKeyring;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -58,19 +58,19 @@ import reactor.core.scheduler.Schedulers;
 
 /** A data directory of a cluster with segments of 1 MiB, and repositories of this cluster in the stores that a test adds. */
 public final class ArchiveBench implements AutoCloseable {
-    static final int MIB = 1 << 20;
+    public static final int MIB = 1 << 20;
     static final long SYSTEM = WalFixtures.CLUSTER_SYSTEM;
     static final SystemIdentifier SYSTEM_ID = new SystemIdentifier(SYSTEM);
     static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";
-    static final String SEGMENT = "00000001000000000000000F";
-    static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-27T03:00:00Z"), ZoneOffset.UTC);
+    public static final String SEGMENT = "00000001000000000000000F";
+    public static final Clock CLOCK = Clock.fixed(Instant.parse("2026-11-27T03:00:00Z"), ZoneOffset.UTC);
 
-    final Scheduler cpu = Schedulers.newParallel("cpu", 2);
-    final Scheduler files = Schedulers.newBoundedElastic(16, 1000, "files");
-    final List<Event> events = new CopyOnWriteArrayList<>();
+    public final Scheduler cpu = Schedulers.newParallel("cpu", 2);
+    public final Scheduler files = Schedulers.newBoundedElastic(16, 1000, "files");
+    public final List<Event> events = new CopyOnWriteArrayList<>();
     public final Path data;
     Clock clock = CLOCK;
-    Duration deadline = Duration.ofSeconds(60);
+    public Duration deadline = Duration.ofSeconds(60);
     Duration patience = Duration.ZERO;
     AdmissionMemory admissions = AdmissionMemory.none();
     CaptureMemory captures = CaptureMemory.none();
@@ -79,11 +79,11 @@ public final class ArchiveBench implements AutoCloseable {
     SystemIdentifier system = SYSTEM_ID;
     WalSegmentSize segmentSize = WalSegmentSize.MIN;
     int postgres = 17;
-    String node = "node-000000";
+    public String node = "node-000000";
     TdeSettings tde = TdeSettings.STANDARD;
     /** Keys that are used instead of the key ring in the data directory. */
     @Nullable
-    PrincipalKeys principals;
+    public PrincipalKeys principals;
 
     final SealingKeyset keyset;
     private final KeysetDerivations derivations;
@@ -135,7 +135,7 @@ public final class ArchiveBench implements AutoCloseable {
         return this;
     }
 
-    ArchiveBench optional(String name, ObjectStore store) {
+    public ArchiveBench optional(String name, ObjectStore store) {
         repositories.add(configured(name, Requirement.OPTIONAL, Mono.fromSupplier(() -> repository(name, store))));
         return this;
     }
@@ -149,7 +149,7 @@ public final class ArchiveBench implements AutoCloseable {
         return new ConfiguredRepository(name, requirement, "/" + name, opening);
     }
 
-    Repository repository(String name, ObjectStore store) {
+    public Repository repository(String name, ObjectStore store) {
         RepositoryMarker marker = RepositoryMarker.of(CLUSTER, "0".repeat(32), CLOCK.instant());
         Keyring keyring = FixedKeyring.lent(keyset, derivations);
         return new Repository(
@@ -177,7 +177,7 @@ public final class ArchiveBench implements AutoCloseable {
         return new PushSettings(node, "tidemark test", deadline);
     }
 
-    ServerKeys server() {
+    public ServerKeys server() {
         PrincipalKeys ring = new PrincipalKeys(
                 provider -> new FileKeyProvider(provider.name(), data.resolve("keyring.per"), files, data));
         return new ServerKeys(origin(), tde, () -> principals == null ? ring : principals, files);
@@ -224,12 +224,12 @@ public final class ArchiveBench implements AutoCloseable {
     }
 
     /** Puts a sealed object into a store without the archiver. */
-    void plant(ObjectStore store, ObjectName name, byte[] file, String kind) {
+    public void plant(ObjectStore store, ObjectName name, byte[] file, String kind) {
         plant(store, name, file, digest -> Facts.of(kind, digest, CLOCK.instant(), "test"));
     }
 
     /** Puts an object into a store whose format only a later version knows. */
-    void plantLater(ObjectStore store, ObjectName name) {
+    public void plantLater(ObjectStore store, ObjectName name) {
         plant(
                 store,
                 name,
@@ -237,7 +237,7 @@ public final class ArchiveBench implements AutoCloseable {
                 digest -> Facts.of("later", digest, CLOCK.instant(), "test").with("format", 2));
     }
 
-    void plant(ObjectStore store, ObjectName name, byte[] file, Function<ContentDigest, Facts> facts) {
+    public void plant(ObjectStore store, ObjectName name, byte[] file, Function<ContentDigest, Facts> facts) {
         PutReceipt receipt = repository("planted", store)
                 .objects()
                 .put(name, SealedBody.ofFile(() -> Bytes.cut(file, 65_536), facts, new Compress(1, cpu)))
@@ -245,7 +245,7 @@ public final class ArchiveBench implements AutoCloseable {
         assertThat(receipt).isInstanceOf(PutReceipt.Stored.class);
     }
 
-    List<String> told() {
+    public List<String> told() {
         return events.stream().map(event -> event.kind().code()).toList();
     }
 

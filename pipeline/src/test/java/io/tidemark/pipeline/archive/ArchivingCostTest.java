@@ -5,8 +5,8 @@ import static io.tidemark.pipeline.archive.ArchiveBench.SYSTEM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.keys.FileIdentity;

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.ChosenBranch;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.testing.MemoryStore;

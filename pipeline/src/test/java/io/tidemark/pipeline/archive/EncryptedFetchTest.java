@@ -7,7 +7,7 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.archive.Answer.Absent;
 import io.tidemark.pipeline.archive.Answer.Found;
 import io.tidemark.pipeline.archive.Answer.InDoubt;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.wal.WalFixtures;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.TimeMarks;

@@ -11,7 +11,7 @@ import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.wal.WalFixtures;
 import java.io.IOException;
@@ -118,26 +118,26 @@ public record TdeServer(
         return bench;
     }
 
-    void giveKey(ArchiveBench bench) throws IOException {
+    public void giveKey(ArchiveBench bench) throws IOException {
         Path file = bench.data.resolve("keyring.per");
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(file, ring());
     }
 
-    static void takeKey(ArchiveBench bench) throws IOException {
+    public static void takeKey(ArchiveBench bench) throws IOException {
         Files.delete(bench.data.resolve("keyring.per"));
     }
 
     /** Returns the ranges that a restore leaves: the header, and one new range that begins with a segment. Given. */
-    WalRangeTable freshRange(ArchiveBench bench, String from) throws IOException {
+    public WalRangeTable freshRange(ArchiveBench bench, String from) throws IOException {
         return range(bench, WalKeyFile.of(walKeys(bench).header().orElseThrow()), from);
     }
 
     /**
      * Returns the ranges of a standby that has received a segment again: one more range, which begins with that segment. Given.
      */
-    WalRangeTable anotherRange(ArchiveBench bench, String from) throws IOException {
+    public WalRangeTable anotherRange(ArchiveBench bench, String from) throws IOException {
         return range(bench, walKeys(bench), from);
     }
 

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.stage.Bytes;
 import io.tidemark.pipeline.wal.WalFixtures;

@@ -7,13 +7,17 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.online.ServerSession;
+import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.PutReceipt;
-import io.tidemark.pipeline.catalog.SealedBody;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -46,7 +50,7 @@ import reactor.core.scheduler.Schedulers;
 /** A test's environment for backups: a cluster, repositories, few threads, and a clock that stands still. */
 public final class BackupBench implements AutoCloseable {
     public static final long SEED = 20_261_127;
-    static final Instant NOW = Instant.parse("2026-11-27T02:00:00Z");
+    public static final Instant NOW = Instant.parse("2026-11-27T02:00:00Z");
 
     private final Path scratch;
     private final Scheduler cpu = Schedulers.newParallel("test-cpu", 2);
@@ -55,7 +59,7 @@ public final class BackupBench implements AutoCloseable {
     private final List<Shelf> shelves = new ArrayList<>();
     private final List<BackupTarget> targets = new ArrayList<>();
     public final FakeCluster cluster;
-    BackupSettings settings;
+    public BackupSettings settings;
     /** File with the principal keys of an encrypted cluster. */
     Path keyRing = Path.of("none");
 
@@ -80,7 +84,7 @@ public final class BackupBench implements AutoCloseable {
         this.settings = new BackupSettings(3, 4, 512 << 10, 2_000, scratch, "tidemark test");
     }
 
-    Scheduler cpu() {
+    public Scheduler cpu() {
         return cpu;
     }
 
@@ -172,7 +176,7 @@ public final class BackupBench implements AutoCloseable {
     }
 
     /** Stores an object under any name. */
-    Mono<PutReceipt> put(Shelf shelf, ObjectName name, String kind, byte[] content) {
+    public Mono<PutReceipt> put(Shelf shelf, ObjectName name, String kind, byte[] content) {
         return shelf.objects()
                 .put(
                         name,

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupFormat;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.Layout;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,9 @@ package io.tidemark.pipeline.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.LayoutChunk;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;

@@ -12,7 +12,7 @@ import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 public final class FakeCluster {
     static final int PAGE = 8192;
     public static final long SYSTEM = 7_710_995_161_739_907_408L;
-    static final WalSegmentSize SEGMENT = WalSegmentSize.MIN;
+    public static final WalSegmentSize SEGMENT = WalSegmentSize.MIN;
     static final String TABLESPACE_DIRECTORY = "PG_17_202406281";
 
     private static final Lsn CHECKPOINT = Lsn.parse("0/1100028");

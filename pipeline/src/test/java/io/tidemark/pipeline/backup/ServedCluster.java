@@ -6,7 +6,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.online.HeldBackup;
 import io.tidemark.pipeline.backup.online.OnlineServer;
 import io.tidemark.pipeline.backup.online.ServerSession;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.postgres.BaseBackupCommand;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;

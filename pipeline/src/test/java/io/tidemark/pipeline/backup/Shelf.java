@@ -4,14 +4,12 @@ import com.github.luben.zstd.Zstd;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.FixedKeyring;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Extent;
 import io.tidemark.pipeline.catalog.manifest.Layout;
@@ -21,6 +19,9 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.testing.FixedKeyring;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectName;
@@ -35,7 +36,7 @@ import reactor.core.scheduler.Scheduler;
 /** A repository in a test. The code under test stores objects, and the test reads them back. */
 public final class Shelf implements AutoCloseable {
     static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";
-    static final SystemIdentifier SYSTEM = new SystemIdentifier(FakeCluster.SYSTEM);
+    public static final SystemIdentifier SYSTEM = new SystemIdentifier(FakeCluster.SYSTEM);
 
     /** The system whose backups are read. */
     SystemIdentifier system = SYSTEM;
@@ -45,14 +46,14 @@ public final class Shelf implements AutoCloseable {
     private final FixedKeyring keyring;
     private final SealedObjects objects;
 
-    Shelf(String name, ObjectStore store, Scheduler cpu) {
+    public Shelf(String name, ObjectStore store, Scheduler cpu) {
         this.name = name;
         this.store = store;
         this.keyring = FixedKeyring.owning(SealingKeyset.create(), CLUSTER);
         this.objects = new SealedObjects(store, CLUSTER, keyring, cpu);
     }
 
-    BackupTarget target(Requirement requirement) {
+    public BackupTarget target(Requirement requirement) {
         return new BackupTarget(name, requirement, objects);
     }
 
@@ -61,7 +62,7 @@ public final class Shelf implements AutoCloseable {
     }
 
     /** Returns the same repository as commands open it, through another store. The shelf closes its keys. */
-    Repository repository(ObjectStore through, Scheduler cpu) {
+    public Repository repository(ObjectStore through, Scheduler cpu) {
         return new Repository(
                 name,
                 Requirement.REQUIRED,
@@ -71,7 +72,7 @@ public final class Shelf implements AutoCloseable {
                 new SealedObjects(through, CLUSTER, keyring, cpu));
     }
 
-    SealedObjects objects() {
+    public SealedObjects objects() {
         return objects;
     }
 
@@ -142,7 +143,7 @@ public final class Shelf implements AutoCloseable {
         return content.toByteArray();
     }
 
-    Layout layout(Map<Integer, Pack> packs, StoredFile file) {
+    public Layout layout(Map<Integer, Pack> packs, StoredFile file) {
         return LayoutLine.read(chunk(packs, file.layoutReference().orElseThrow()));
     }
 

@@ -4,7 +4,9 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.sinks.ForwardingStore;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ForwardingStore;
 import io.tidemark.sinks.ObjectName;

@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.concurrent.DefaultEventExecutor;
-import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import java.io.IOException;
@@ -169,8 +168,7 @@ final class AwaitTest {
     @Test
     void await_onASharedThread_isRefusedButSequentialIsNot() {
         DefaultEventExecutor loop = new DefaultEventExecutor();
-        for (Scheduler shared :
-                List.of(new FileThreads("files"), Schedulers.newParallel("cpu", 1), Schedulers.fromExecutor(loop))) {
+        for (Scheduler shared : List.of(Schedulers.newParallel("cpu", 1), Schedulers.fromExecutor(loop))) {
             assertThatThrownBy(() ->
                             await(Mono.fromCallable(() -> await(Mono.just(1))).subscribeOn(shared)))
                     .hasMessageContaining("must not wait");

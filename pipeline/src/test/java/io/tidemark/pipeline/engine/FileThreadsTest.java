@@ -1,6 +1,9 @@
 package io.tidemark.pipeline.engine;
 
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,5 +123,14 @@ final class FileThreadsTest {
 
         disposal.block(LONG);
         assertThat(ended).isTrue();
+    }
+
+    @Test
+    void await_onTheseThreads_isRefusedButSequentialIsNot() {
+        assertThatThrownBy(
+                        () -> await(Mono.fromCallable(() -> await(Mono.just(1))).subscribeOn(files)))
+                .hasMessageContaining("must not wait");
+        assertThat(await(sequential(() -> await(Mono.just(1))).subscribeOn(files)))
+                .isEqualTo(1);
     }
 }

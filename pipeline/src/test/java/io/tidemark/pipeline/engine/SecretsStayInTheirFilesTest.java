@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TlsOptions;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.annotations.SerializedName;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

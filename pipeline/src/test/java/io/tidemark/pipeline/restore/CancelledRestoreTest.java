@@ -3,9 +3,13 @@ package io.tidemark.pipeline.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.control.Await;
-import io.tidemark.pipeline.restore.directory.RestoreMarker;
+import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.sinks.StoreUnavailable;
 import java.nio.file.Path;
 import java.util.List;

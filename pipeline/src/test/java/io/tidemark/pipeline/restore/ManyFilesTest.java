@@ -3,10 +3,13 @@ package io.tidemark.pipeline.restore;
 import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.files.PackOrder;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.sinks.ByteRange;

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
+import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
-import io.tidemark.pipeline.restore.RestoreRequest.Onto;
-import io.tidemark.pipeline.restore.directory.OldWalCheck;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.server.ServerSetting;
+import io.tidemark.pipeline.restore.replace.OldWalCheck;
+import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreRequest.Onto;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
@@ -287,7 +291,7 @@ final class OldWalTest {
         wal.commit(701, TWO.plusSeconds(20));
         leave(1);
         Path disk = Files.move(data.resolve("pg_wal"), scratch.resolve("disk"));
-        ScratchDirectory.delete(data);
+        Files.move(data, scratch.resolve("lost"));
         Path copy = scratch.resolve("copy");
 
         Running.run(plan(Requests.withOld(RestoreRequest.latest(copy), new OldCluster(disk, Set.of()))));

@@ -1,7 +1,11 @@
 package io.tidemark.pipeline.restore;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.Wal;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

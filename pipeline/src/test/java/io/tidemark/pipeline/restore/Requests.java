@@ -1,10 +1,13 @@
 package io.tidemark.pipeline.restore;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.restore.branch.BranchName;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.restore;
 
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.tde.PrincipalKeys;

@@ -8,11 +8,15 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.crypto.tde.keys.KeyRing;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -94,12 +98,12 @@ public final class TdeBench implements AutoCloseable {
         return requireNonNull(restore(sources).run(plan, List.of(), Progress.silent(), anew -> {}));
     }
 
-    Restore.Done restored(KeySources sources, KeyChoice choice) {
+    public Restore.Done restored(KeySources sources, KeyChoice choice) {
         return run(plan(sources, choice), sources);
     }
 
     /** Reads the key files of the restored server. */
-    TdeFiles keyFiles() {
+    public TdeFiles keyFiles() {
         return TdeDirectory.read(target, TdeFiles.Scope.FULL);
     }
 

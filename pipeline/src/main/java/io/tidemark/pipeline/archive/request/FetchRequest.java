@@ -2,7 +2,7 @@ package io.tidemark.pipeline.archive.request;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ChosenBranch;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.source.Evidence;
+import io.tidemark.pipeline.backup.piece.Evidence;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.PgControl;

@@ -1,17 +1,18 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.pack.ChunkSlot;
-import io.tidemark.pipeline.backup.pack.FileProgress;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.parent.PagePlan;
-import io.tidemark.pipeline.backup.source.ChunkEnd;
-import io.tidemark.pipeline.backup.source.ClusterShape;
-import io.tidemark.pipeline.backup.source.Evidence;
-import io.tidemark.pipeline.backup.source.FileStat;
-import io.tidemark.pipeline.backup.source.Piece;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.ChunkEnd;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.ClusterShape;
+import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileProgress;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.TornPages;
 import io.tidemark.pipeline.backup.source.SourceWalk;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.source.FileStat;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.SourceEntry;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.source.LeftOut;
 import io.tidemark.pipeline.backup.source.OpenDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.source.SourceWalk;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;

@@ -2,13 +2,13 @@ package io.tidemark.pipeline.backup.online;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.backup.BackupEvent;
-import io.tidemark.pipeline.backup.BackupParts;
-import io.tidemark.pipeline.backup.TargetSet;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
+import io.tidemark.pipeline.backup.request.BackupEvent;
+import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Plural;

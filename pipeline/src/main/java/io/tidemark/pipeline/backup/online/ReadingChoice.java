@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.BackupResult.Reading;
+import io.tidemark.pipeline.backup.request.BackupResult.Reading;
 import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.failure.UsageError;
 import java.io.IOException;

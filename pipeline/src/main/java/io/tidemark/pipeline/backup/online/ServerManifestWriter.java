@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.online;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.backup.source.Evidence;
+import io.tidemark.pipeline.backup.piece.Evidence;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.source.Piece;
+import io.tidemark.pipeline.backup.piece.Piece;
 import reactor.core.publisher.Flux;
 
 /** Gives the data of a running server in pieces. Meanwhile {@link OnlineReading} learns what the manifest's header needs. */

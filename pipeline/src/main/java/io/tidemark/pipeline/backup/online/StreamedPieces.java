@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.BackupEvent;
-import io.tidemark.pipeline.backup.BackupParts;
-import io.tidemark.pipeline.backup.source.Piece;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.request.BackupEvent;
+import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;

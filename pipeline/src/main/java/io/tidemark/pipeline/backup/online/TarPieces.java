@@ -1,15 +1,16 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.backup.pack.ChunkSlot;
-import io.tidemark.pipeline.backup.pack.FileCut;
-import io.tidemark.pipeline.backup.source.ClusterShape;
-import io.tidemark.pipeline.backup.source.Evidence;
-import io.tidemark.pipeline.backup.source.FileStat;
-import io.tidemark.pipeline.backup.source.Piece;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.SourceEntry;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.ClusterShape;
+import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileCut;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.SourceEntry;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.TornPages;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.IntegrityFailed;

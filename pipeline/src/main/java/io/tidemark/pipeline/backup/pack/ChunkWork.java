@@ -6,10 +6,11 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.parent.PagePatch;
 import io.tidemark.pipeline.backup.parent.PagePlan;
-import io.tidemark.pipeline.backup.source.FailedPage;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.Findings;
-import io.tidemark.pipeline.backup.source.Piece.Storing;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.FailedPage;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.Piece.Findings;
+import io.tidemark.pipeline.backup.piece.Piece.Storing;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.backup.tde.Opener;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
@@ -166,8 +167,8 @@ public final class ChunkWork implements AutoCloseable {
             return slot.plain();
         }
         tools.opener.open(
-                damaged.key(), chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed, chunk.length());
-        return slot.packed;
+                damaged.key(), chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed(), chunk.length());
+        return slot.packed();
     }
 
     /** Decrypts what the slot holds. Returns the pages that were not encrypted. */
@@ -176,7 +177,7 @@ public final class ChunkWork implements AutoCloseable {
         int pages = chunk.length() / pageBytes;
         if (chunk.encryption() instanceof Encryption.OfRelation relation && pages > 0) {
             List<PageSpan> bare = tools.opener.open(
-                    relation, chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed, chunk.length());
+                    relation, chunk.file().block(chunk.firstPage()), slot.plain(), slot.packed(), chunk.length());
             slot.swap();
             return bare;
         }
@@ -190,7 +191,7 @@ public final class ChunkWork implements AutoCloseable {
     }
 
     private static int compressed(ChunkSlot slot, int length, Tools tools) {
-        return tools.zstd.compressByteArray(slot.packed, 0, slot.packed.length, slot.plain(), 0, length);
+        return tools.zstd.compressByteArray(slot.packed(), 0, slot.packed().length, slot.plain(), 0, length);
     }
 
     private long[] digests(PageDigests.Kind wanted, Chunk chunk, Tools tools) {

@@ -2,11 +2,12 @@ package io.tidemark.pipeline.backup.pack;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.backup.BackupEvent;
-import io.tidemark.pipeline.backup.source.ChunkEnd;
-import io.tidemark.pipeline.backup.source.Piece;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.ChunkEnd;
+import io.tidemark.pipeline.backup.piece.FileProgress;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.tde.Encryption;
 import io.tidemark.pipeline.backup.tde.RelationKeySearch;
 import io.tidemark.pipeline.backup.tde.SeenKeys;

@@ -4,22 +4,25 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import io.netty.buffer.ByteBufAllocator;
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.backup.BackupSettings;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
 import io.tidemark.pipeline.backup.parent.PagePlan;
-import io.tidemark.pipeline.backup.source.ChunkEnd;
-import io.tidemark.pipeline.backup.source.Evidence;
-import io.tidemark.pipeline.backup.source.FileStat;
-import io.tidemark.pipeline.backup.source.Piece;
-import io.tidemark.pipeline.backup.source.Piece.Bare;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.Piece.Storing;
-import io.tidemark.pipeline.backup.source.Piece.Untouched;
-import io.tidemark.pipeline.backup.source.SourceEntry;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceLink;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.backup.piece.ChunkEnd;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileProgress;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Bare;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.Piece.Storing;
+import io.tidemark.pipeline.backup.piece.Piece.Untouched;
+import io.tidemark.pipeline.backup.piece.SourceEntry;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceLink;
+import io.tidemark.pipeline.backup.piece.Tally;
+import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.Layout;
@@ -209,7 +212,7 @@ public final class Packing implements AutoCloseable {
 
     private ChunkReference append(Chunk chunk, int packedLength, int length, PackIndexLine.Part part) {
         return packs.append(
-                chunk.slot().packed, packedLength, length, chunk.file().file().path(), part);
+                chunk.slot().packed(), packedLength, length, chunk.file().file().path(), part);
     }
 
     private static List<PageSpan> gathered(PagePlan plan, long firstPage) {

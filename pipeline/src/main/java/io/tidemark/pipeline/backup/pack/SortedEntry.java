@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.pack;
 
-import io.tidemark.pipeline.backup.source.Evidence;
+import io.tidemark.pipeline.backup.piece.Evidence;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

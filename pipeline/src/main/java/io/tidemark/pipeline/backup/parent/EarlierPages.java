@@ -1,8 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.FileState;
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Seen;
 import io.tidemark.pipeline.catalog.manifest.PageChecksums;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.backup.source.SourceFailure;
+import io.tidemark.pipeline.backup.request.SourceFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

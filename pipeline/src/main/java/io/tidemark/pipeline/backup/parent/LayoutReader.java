@@ -1,15 +1,15 @@
 package io.tidemark.pipeline.backup.parent;
 
 import com.github.luben.zstd.Zstd;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Layout;
 import io.tidemark.pipeline.catalog.manifest.LayoutLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ByteRange;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup.parent;
 
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -12,6 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Seen;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.PageChecksums;
 import io.tidemark.pipeline.catalog.pack.PackListing;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,13 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.BackupPlan;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.SourceEntry;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.LinkTarget;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.IntegrityFailed;

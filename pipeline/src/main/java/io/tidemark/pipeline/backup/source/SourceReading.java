@@ -1,9 +1,13 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.pack.ChunkSlot;
-import io.tidemark.pipeline.backup.pack.FileProgress;
-import io.tidemark.pipeline.backup.source.Piece.Chunk;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.ChunkEnd;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileProgress;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,11 @@
 package io.tidemark.pipeline.backup.source;
 
 import io.tidemark.crypto.postgres.ForkNumber;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceDirectory;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceFile;
-import io.tidemark.pipeline.backup.source.SourceEntry.SourceLink;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.SourceEntry;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
+import io.tidemark.pipeline.backup.piece.SourceEntry.SourceLink;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.LinkTarget;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;

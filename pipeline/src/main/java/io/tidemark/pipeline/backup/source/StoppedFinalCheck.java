@@ -1,7 +1,10 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.pipeline.backup.BackupPlan;
-import io.tidemark.pipeline.backup.pack.FinalCheck;
+import io.tidemark.pipeline.backup.piece.Evidence;
+import io.tidemark.pipeline.backup.piece.FileStat;
+import io.tidemark.pipeline.backup.piece.FinalCheck;
+import io.tidemark.pipeline.backup.request.BackupPlan;
+import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;

@@ -1,6 +1,5 @@
 /**
- * Reads the files of a stopped data directory, and defines {@link io.tidemark.pipeline.backup.source.Piece}, the unit in which files are
- * read everywhere in a backup.
+ * Reads the files of a stopped data directory.
  *
  * <p>{@link io.tidemark.pipeline.backup.source.DataDirectory} inspects the directory, {@code SourceWalk} lists its entries, and {@code
  * SourceReading} reads them in pieces. {@code LeftOut} says what no backup contains.

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.summary;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.backup.source.FileStat;
+import io.tidemark.pipeline.backup.piece.FileStat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

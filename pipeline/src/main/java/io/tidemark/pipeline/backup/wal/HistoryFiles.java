@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.backup.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.backup.BackupSettings;
-import io.tidemark.pipeline.backup.TargetSet;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.PutReceipt;
-import io.tidemark.pipeline.catalog.SealedBody;
-import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.backup.request.TargetSet;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.catalog.damage;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectMissing;

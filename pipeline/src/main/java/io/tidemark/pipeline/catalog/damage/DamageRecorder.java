@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.catalog.damage;
 
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;

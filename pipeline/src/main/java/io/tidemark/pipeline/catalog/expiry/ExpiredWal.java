@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.catalog.expiry;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.JsonFields;
-import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonLines;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.catalog.expiry;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.JsonFields;
-import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonLines;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,13 +2,13 @@ package io.tidemark.pipeline.catalog.expiry;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SmallDocuments;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.sinks.ObjectName;
 import java.util.HashSet;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.tidemark.pipeline.catalog.heads;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.JsonFields;
-import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestReader;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonLines;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

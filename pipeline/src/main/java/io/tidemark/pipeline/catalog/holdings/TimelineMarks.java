@@ -3,12 +3,12 @@ package io.tidemark.pipeline.catalog.holdings;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.TimelineMark;
-import io.tidemark.pipeline.catalog.Unreadable;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.TimelineMark;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

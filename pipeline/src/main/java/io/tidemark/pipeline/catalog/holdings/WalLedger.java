@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.catalog.holdings;
 
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SmallDocuments;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import java.time.Instant;
 import java.util.List;
 import reactor.core.publisher.Mono;

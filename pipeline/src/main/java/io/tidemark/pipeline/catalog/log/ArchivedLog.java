@@ -5,17 +5,17 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.Unreadable;
-import io.tidemark.pipeline.catalog.UtcTime;
-import io.tidemark.pipeline.catalog.timeline.StreamedWal;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -302,13 +302,13 @@ public final class ArchivedLog {
     Mono<SegmentLog> stored(WalSegmentName segment) {
         return segments.find(segment)
                 .filter(form -> !form.isStreamed() && !form.isEncrypted())
-                .map(StoredSegments.Form::facts)
+                .map(SegmentForm::facts)
                 .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts))
                         .switchIfEmpty(Mono.defer(() -> index.segment(segment)))
                         .map(found -> new SegmentLog(segment, archived(segment, facts), found)));
     }
 
-    private Mono<SegmentLog> of(WalSegmentName segment, StoredSegments.Form form) {
+    private Mono<SegmentLog> of(WalSegmentName segment, SegmentForm form) {
         Facts facts = form.facts();
         // Two nodes may have archived different WAL under one name. Only `wal convert` compares their encrypted
         // segments.

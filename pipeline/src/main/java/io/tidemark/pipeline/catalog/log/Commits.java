@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.wal.TimelineHistory;

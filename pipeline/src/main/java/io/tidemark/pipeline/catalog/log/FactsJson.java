@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.host.EnumWord;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.NamingCatalog;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.catalog.log;
 
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.Optional;

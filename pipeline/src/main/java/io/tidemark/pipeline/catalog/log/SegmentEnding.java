@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.catalog.log;
 
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.StreamedSegments;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.catalog.manifest;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 
 /**
  * The values in pg_control that never change during the life of a cluster.

@@ -5,7 +5,7 @@ import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import io.tidemark.crypto.JsonTree;
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.JsonLines;
+import io.tidemark.pipeline.catalog.text.JsonLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,6 @@
 package io.tidemark.pipeline.catalog.manifest;
 
 import com.google.gson.stream.JsonWriter;
-import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Abandoned;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Entry;
@@ -13,6 +11,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredDirectory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredLink;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
+import io.tidemark.pipeline.catalog.text.JsonLines;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

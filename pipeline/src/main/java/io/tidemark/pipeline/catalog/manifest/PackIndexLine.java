@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.catalog.manifest;
 
-import io.tidemark.pipeline.catalog.JsonFields;
-import io.tidemark.pipeline.catalog.JsonLines;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonLines;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.tidemark.pipeline.catalog.names;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.JsonTree;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedBody;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.CatalogRowJson;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.stage.Compress;

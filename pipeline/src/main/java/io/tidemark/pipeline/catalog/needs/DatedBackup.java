@@ -2,8 +2,8 @@ package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.catalog.needs;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

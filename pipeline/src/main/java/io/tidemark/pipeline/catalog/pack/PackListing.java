@@ -2,11 +2,11 @@ package io.tidemark.pipeline.catalog.pack;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.util.Collection;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.catalog.pack;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.crypto.seal.SealHeader;
-import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.sinks.ByteRange;

@@ -6,13 +6,13 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
-import io.tidemark.pipeline.catalog.timeline.StreamedWal;
+import io.tidemark.pipeline.catalog.log.SegmentRuns;
+import io.tidemark.pipeline.catalog.log.StreamedWal;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import java.util.List;
 import java.util.NavigableSet;
 

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -5,18 +5,19 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.StreamedSegments;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Unreadable;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentEnding;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -46,7 +47,7 @@ public record WalTimes(ArchivedLog log) {
         return awaitOptional(new StoredSegments(log.objects(), log.system())
                 .withStreamed(log.segmentSize())
                 .find(segment)
-                .map(StoredSegments.Form::facts)
+                .map(SegmentForm::facts)
                 .onErrorComplete(Unreadable::isAboutOneObject));
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.SegmentRuns;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +65,7 @@ public record WalReach(
     }
 
     /** Follows the path from run to run. */
-    static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
+    public static WalReach along(TimelinePath path, Lsn from, WalSegmentSize size, SegmentRuns wal) {
         WalReach reach = unbroken(path, path.segmentAt(from, size), size, wal);
         List<Gap> gaps = new ArrayList<>();
         WalReach before = reach;

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import java.io.IOException;
 import java.nio.file.Files;

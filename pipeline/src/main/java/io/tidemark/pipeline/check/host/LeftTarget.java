@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

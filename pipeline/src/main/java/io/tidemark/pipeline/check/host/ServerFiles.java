@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.host;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import java.util.Map;
  * Finds settings in a server's configuration files that PostgreSQL 15 or newer does not know. Old guides, habits and upgrades
  * leave them there. The running server does not report them, but its next start fails.
  */
-final class ServerFiles {
+public final class ServerFiles {
     private static final String NO_START = ", so the server will not start again";
 
     /** Settings that do not exist, with what to use instead. */
@@ -35,7 +36,7 @@ final class ServerFiles {
     private ServerFiles() {}
 
     /** @param majorVersion of the server; 0 if it is not known */
-    static List<Finding> judged(String probe, ServerConfiguration configuration, int majorVersion) {
+    public static List<Finding> judged(String probe, ServerConfiguration configuration, int majorVersion) {
         List<Finding> findings = new ArrayList<>();
         for (ServerConfiguration.Fault fault : configuration.faults()) {
             findings.add(Finding.failed(

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.check.recovery;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;

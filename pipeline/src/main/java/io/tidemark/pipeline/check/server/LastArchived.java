@@ -2,7 +2,7 @@ package io.tidemark.pipeline.check.server;
 
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.store.CheckedRepository;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.check.store;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.failure.IntegrityFailed;

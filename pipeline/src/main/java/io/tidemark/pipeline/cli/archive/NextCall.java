@@ -7,7 +7,7 @@ import io.tidemark.pipeline.daemon.BackgroundStart;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
-import io.tidemark.pipeline.engine.console.Installation;
+import io.tidemark.pipeline.host.Installation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.tidemark.pipeline.cli.backup;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.backup.BackupParts;
-import io.tidemark.pipeline.backup.BackupPlan;
 import io.tidemark.pipeline.backup.OnlineBackup;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;

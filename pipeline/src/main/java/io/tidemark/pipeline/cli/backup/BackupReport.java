@@ -1,12 +1,12 @@
 package io.tidemark.pipeline.cli.backup;
 
-import io.tidemark.pipeline.backup.BackupPlan;
-import io.tidemark.pipeline.backup.BackupResult;
-import io.tidemark.pipeline.backup.BackupResult.BadFile;
-import io.tidemark.pipeline.backup.BackupResult.Reading;
 import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.online.OnlineServer;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.backup.request.BackupPlan;
+import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupResult.BadFile;
+import io.tidemark.pipeline.backup.request.BackupResult.Reading;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;

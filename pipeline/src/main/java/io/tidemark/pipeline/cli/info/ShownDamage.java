@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.info;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.keys;
 
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.event.Plural;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.keys;
 
 import io.tidemark.crypto.keyset.Generation;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.text.ErrorText;

@@ -5,7 +5,7 @@ import io.tidemark.crypto.keyset.ProviderKey;
 import io.tidemark.crypto.keyset.ProviderRecipient;
 import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.engine.console.Printable;

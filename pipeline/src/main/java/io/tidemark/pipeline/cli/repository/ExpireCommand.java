@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.repository;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.RepositorySettings;

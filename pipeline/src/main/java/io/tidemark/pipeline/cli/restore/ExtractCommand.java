@@ -16,7 +16,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.OldCluster;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.Standby;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Standby;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,17 +1,17 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
-import io.tidemark.pipeline.restore.OldCluster;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.branch.BranchName;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
+import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.nio.file.Path;
 import java.util.ArrayList;

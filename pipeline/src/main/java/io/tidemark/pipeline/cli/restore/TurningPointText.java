@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.inspect.before.Candidates;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.json.Json;

@@ -5,11 +5,11 @@ import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
 import io.tidemark.pipeline.cli.check.ServiceProbe;

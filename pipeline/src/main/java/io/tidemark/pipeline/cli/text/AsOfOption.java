@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.text;
 
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.EarlierRepository;
 import io.tidemark.pipeline.failure.UsageError;

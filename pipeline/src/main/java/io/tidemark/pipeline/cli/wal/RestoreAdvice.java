@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.failure.UsageError;

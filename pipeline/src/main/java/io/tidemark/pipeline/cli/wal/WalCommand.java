@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.report.WalQueryOperation;

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.find.LogQuery;
 import io.tidemark.pipeline.inspect.find.TimeWindow;
-import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.time.Clock;
 import java.time.Instant;

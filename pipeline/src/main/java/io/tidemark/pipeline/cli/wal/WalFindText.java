@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.cli.wal;
 
 import io.tidemark.crypto.postgres.WalLocation;
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.TableRows;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.cli.text.Amounts;
 import io.tidemark.pipeline.cli.text.TextTable;
 import io.tidemark.pipeline.engine.console.GlobalOptions;

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.cli.wal;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.gaps.GapReport;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
+import io.tidemark.pipeline.config.Parts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -71,18 +72,6 @@ public record Setting<T>(
     }
 
     public static List<String> split(String key) {
-        return split(key, '.');
-    }
-
-    /** Does the same as {@code String.split}, without loading regular expressions. */
-    public static List<String> split(String text, char border) {
-        List<String> parts = new java.util.ArrayList<>(4);
-        int start = 0;
-        for (int end = text.indexOf(border); end >= 0; end = text.indexOf(border, start)) {
-            parts.add(text.substring(start, end));
-            start = end + 1;
-        }
-        parts.add(text.substring(start));
-        return parts;
+        return Parts.of(key, '.');
     }
 }

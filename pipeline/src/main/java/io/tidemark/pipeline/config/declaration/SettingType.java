@@ -2,6 +2,7 @@ package io.tidemark.pipeline.config.declaration;
 
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.config.Names;
+import io.tidemark.pipeline.config.Quantity;
 import io.tidemark.pipeline.config.SecretReference;
 import java.math.BigInteger;
 import java.net.URI;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
+import io.tidemark.pipeline.config.Quantity;
 import java.math.BigInteger;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

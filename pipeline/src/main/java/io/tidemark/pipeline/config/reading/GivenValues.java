@@ -3,6 +3,7 @@ package io.tidemark.pipeline.config.reading;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.KeyLikeText;
 import io.tidemark.pipeline.config.Names;
+import io.tidemark.pipeline.config.Parts;
 import io.tidemark.pipeline.config.SettingOrigin;
 import io.tidemark.pipeline.config.StrayCharacter;
 import io.tidemark.pipeline.config.declaration.Setting;
@@ -47,7 +48,7 @@ final class GivenValues {
     private void list(Given whole) {
         values.keySet().removeIf(key -> key.startsWith(whole.key() + "."));
         int number = 0;
-        for (String item : Setting.split(whole.text(), ',')) {
+        for (String item : Parts.of(whole.text(), ',')) {
             String key = whole.key() + "." + number++;
             values.put(key, new Given(key, item.strip(), Given.Form.VALUE, whole.origin()));
         }

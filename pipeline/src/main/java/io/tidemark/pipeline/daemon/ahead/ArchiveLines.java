@@ -2,7 +2,7 @@ package io.tidemark.pipeline.daemon.ahead;
 
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.MemoryBudget;

@@ -5,7 +5,7 @@ import io.tidemark.pipeline.archive.Answer;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.ChosenBranch;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.daemon.fetch.Look.Outcome;
 import io.tidemark.pipeline.engine.MemoryBudget;
 import io.tidemark.pipeline.engine.MemoryBudget.Lease;

@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.backup.BackupParts;
+import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.expiry.RunningBackups;

@@ -21,8 +21,8 @@ import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation.Rehearsed
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

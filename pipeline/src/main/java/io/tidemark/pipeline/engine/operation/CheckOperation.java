@@ -2,7 +2,7 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.awaitEach;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.ClusterState;

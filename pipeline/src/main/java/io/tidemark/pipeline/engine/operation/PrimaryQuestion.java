@@ -3,14 +3,14 @@ package io.tidemark.pipeline.engine.operation;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SystemIdentification;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

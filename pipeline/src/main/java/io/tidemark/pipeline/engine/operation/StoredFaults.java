@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.engine.operation;
 
-import io.tidemark.pipeline.backup.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;

@@ -6,13 +6,13 @@ import static io.tidemark.pipeline.extras.demo.DemoOutput.mebibytes;
 import static io.tidemark.pipeline.extras.demo.DemoOutput.rate;
 import static io.tidemark.pipeline.extras.demo.DemoOutput.seconds;
 
-import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.host.Installation;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,13 +2,13 @@ package io.tidemark.pipeline.extras.demo;
 
 import static io.tidemark.pipeline.extras.demo.DemoOutput.fill;
 
-import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.Account;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.host.Installation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

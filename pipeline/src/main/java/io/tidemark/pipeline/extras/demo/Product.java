@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.extras.demo;
 
-import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.host.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

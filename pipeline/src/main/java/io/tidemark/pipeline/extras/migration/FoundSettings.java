@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.extras.migration;
 
-import io.tidemark.pipeline.check.host.ServerConfiguration;
 import io.tidemark.pipeline.config.reading.ForeignEncoding;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellLine;
+import io.tidemark.pipeline.postgres.startup.ServerConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
-import io.tidemark.pipeline.restore.server.StartCommand;
+import io.tidemark.pipeline.restore.start.StartCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

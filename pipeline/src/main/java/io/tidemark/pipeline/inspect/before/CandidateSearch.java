@@ -3,7 +3,6 @@ package io.tidemark.pipeline.inspect.before;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.names.RemovedObject;
@@ -13,6 +12,7 @@ import io.tidemark.pipeline.catalog.rows.CommittedRows;
 import io.tidemark.pipeline.catalog.rows.LargestChanges;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
 import io.tidemark.pipeline.catalog.rows.WantedRows;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.ArchivedPath;

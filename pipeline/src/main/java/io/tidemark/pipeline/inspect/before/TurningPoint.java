@@ -2,7 +2,7 @@ package io.tidemark.pipeline.inspect.before;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
 import java.time.Instant;
 import java.util.List;

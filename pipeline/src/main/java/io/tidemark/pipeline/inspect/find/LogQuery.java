@@ -3,8 +3,8 @@ package io.tidemark.pipeline.inspect.find;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.sequential;
 
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -2,16 +2,16 @@ package io.tidemark.pipeline.inspect.keys;
 
 import static io.tidemark.pipeline.control.Await.awaitEach;
 
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.JsonFields;
-import io.tidemark.pipeline.catalog.JsonLines;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.UtcTime;
 import io.tidemark.pipeline.catalog.heads.IndexDocument;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.text.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonLines;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.sinks.ObjectName;

@@ -5,11 +5,11 @@ import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import com.google.gson.JsonObject;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.CaptureReader;

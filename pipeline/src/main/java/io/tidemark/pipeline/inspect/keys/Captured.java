@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.inspect.keys;
 
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.TdeFiles;

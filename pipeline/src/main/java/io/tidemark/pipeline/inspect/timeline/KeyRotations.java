@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.inspect.timeline;
 
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.KeyRotation;

@@ -2,20 +2,20 @@ package io.tidemark.pipeline.maintenance.change;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.PutReceipt;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedBody;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.FrameStart;
 import io.tidemark.pipeline.catalog.manifest.ManifestFrames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;

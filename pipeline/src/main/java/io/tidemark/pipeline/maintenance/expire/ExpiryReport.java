@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.maintenance.expire;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.json.Json;
 import java.time.Instant;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Clock;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.keyset.Generation;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.keys.GenerationStore;

@@ -5,9 +5,9 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.crypto.keyset.Generation;
 import io.tidemark.crypto.keyset.SealingKeyset;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;

@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import com.google.gson.annotations.SerializedName;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.keys.GenerationStore;
 import io.tidemark.pipeline.keys.KeysetAccess;

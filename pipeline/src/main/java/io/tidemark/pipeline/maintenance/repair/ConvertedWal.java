@@ -5,11 +5,11 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.AsFoundConversion;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
-import io.tidemark.pipeline.catalog.UtcTime;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.maintenance.change.Deletion;

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.maintenance.retention;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.needs.SystemTimeline;

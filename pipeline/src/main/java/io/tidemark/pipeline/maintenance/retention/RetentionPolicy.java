@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.retention;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.needs.SystemTimeline;

@@ -5,15 +5,15 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.keyset.PageDigests;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.pack.PackListing;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.maintenance.verify.NeededChunks.Claim;
 import io.tidemark.pipeline.stage.Expand;

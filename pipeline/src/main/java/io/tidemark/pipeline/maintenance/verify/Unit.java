@@ -1,9 +1,9 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.sinks.ObjectName;

@@ -3,9 +3,9 @@ package io.tidemark.pipeline.maintenance.verify;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.CatalogName;
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.damage.DamageRecords;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;

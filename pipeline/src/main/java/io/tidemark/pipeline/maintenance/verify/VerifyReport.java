@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.inspect.gaps.LostPeriod;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.maintenance.verify;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.maintenance.copy.Share;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.postgres.pgwal;
 
+import io.tidemark.pipeline.postgres.PostmasterPid;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,12 +23,8 @@ public enum ArchiverProcess {
     static ArchiverProcess of(Path dataDirectory, Path processes) {
         try {
             String pid =
-                    Files.readAllLines(dataDirectory.resolve("postmaster.pid"), StandardCharsets.ISO_8859_1).stream()
-                            .findFirst()
-                            .orElse("")
-                            .strip();
-            if (!pid.matches("[0-9]{1,10}")
-                    || !Files.isSameFile(processes.resolve(pid).resolve("cwd"), dataDirectory)) {
+                    PostmasterPid.read(dataDirectory).pid().map(String::valueOf).orElse("");
+            if (pid.isEmpty() || !Files.isSameFile(processes.resolve(pid).resolve("cwd"), dataDirectory)) {
                 return UNKNOWN;
             }
             List<String> titles = Pattern.compile("\\s+")

@@ -7,15 +7,17 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.StreamedSegments;
-import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranches.Level;
+import io.tidemark.pipeline.restore.history.StoredContent;
+import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.SegmentJoint;
 import io.tidemark.pipeline.wal.TimelineHistory;
@@ -190,7 +192,7 @@ final class BranchReading {
     Mono<StoredContent> streamed(WalSegmentName segment) {
         return segments()
                 .find(segment)
-                .filter(StoredSegments.Form::isStreamed)
+                .filter(SegmentForm::isStreamed)
                 .map(form -> StoredContent.of(segment.toString(), form.name(), form.facts()));
     }
 

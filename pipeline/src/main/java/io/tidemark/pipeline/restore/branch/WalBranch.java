@@ -1,10 +1,11 @@
 package io.tidemark.pipeline.restore.branch;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ChosenBranch;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.directory;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.Places;
+import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.restore.directory;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.plan.ManifestSurvey;
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param staying what stays as it is, with everything below it
  * @param links the links that the restore makes, with their targets
- * @param wal the files of {@link KeptWal}
+ * @param wal the files of {@link io.tidemark.pipeline.restore.unarchived.KeptWal}
  */
 public record KeptFiles(Set<FilePath> staying, Map<FilePath, Path> links, Set<FilePath> wal) {
     public boolean isEmpty() {

@@ -9,12 +9,12 @@ public final class Moves {
     private final Map<Path, Path> moved = new HashMap<>();
 
     /** Records that a file, or a directory with everything in it, has a new name. */
-    void add(Path from, Path to) {
+    public void add(Path from, Path to) {
         moved.put(from, to);
     }
 
     /** Returns where a file is now. */
-    Path now(Path file) {
+    public Path now(Path file) {
         for (Path above = file; above != null; above = above.getParent()) {
             Path to = moved.get(above);
             if (to != null) {

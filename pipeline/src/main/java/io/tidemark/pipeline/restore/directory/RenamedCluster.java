@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.MountedDirectories;
 import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
 import java.io.IOException;
@@ -50,11 +51,11 @@ public final class RenamedCluster {
     }
 
     /** Returns whether this is a directory {@code old-TIME}. */
-    static boolean isSetAside(Path entry) {
+    public static boolean isSetAside(Path entry) {
         return MOVED.matcher(String.valueOf(entry.getFileName())).matches();
     }
 
-    static Optional<String> firstEntry(Path directory) {
+    public static Optional<String> firstEntry(Path directory) {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, entry -> !isIgnored(entry))) {
             Iterator<Path> entry = entries.iterator();
             return entry.hasNext() ? Optional.of(String.valueOf(entry.next().getFileName())) : Optional.empty();
@@ -63,7 +64,7 @@ public final class RenamedCluster {
         }
     }
 
-    static String stamp(Instant time) {
+    public static String stamp(Instant time) {
         return STAMP.format(time);
     }
 
@@ -87,7 +88,7 @@ public final class RenamedCluster {
     }
 
     /** Returns the clusters that earlier restores have renamed, newest first. */
-    static List<Path> renamedFrom(Path root) throws IOException {
+    public static List<Path> renamedFrom(Path root) throws IOException {
         Path parent = root.toAbsolutePath().getParent();
         if (parent == null || !Files.isReadable(parent)) {
             return List.of();
@@ -130,7 +131,7 @@ public final class RenamedCluster {
     }
 
     /** Returns the directories that the {@code pg_wal} and the tablespaces of a cluster link to, by their links. */
-    static Map<FilePath, Path> linkedFrom(Path cluster) throws IOException {
+    public static Map<FilePath, Path> linkedFrom(Path cluster) throws IOException {
         List<FilePath> links = new ArrayList<>(List.of(RestoredPaths.WAL));
         if (Files.isDirectory(RestoredPaths.TABLESPACES.under(cluster))) {
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(RestoredPaths.TABLESPACES.under(cluster))) {
@@ -152,7 +153,7 @@ public final class RenamedCluster {
      *
      * @return what the user should know
      */
-    static List<String> renameOld(Path root, Instant now, Moves moves) throws IOException {
+    public static List<String> renameOld(Path root, Instant now, Moves moves) throws IOException {
         if (isClusterIn(root)) {
             Path renamed = root.resolveSibling(root.getFileName() + "." + OLD + STAMP.format(now));
             if (Files.exists(renamed, LinkOption.NOFOLLOW_LINKS)) {
@@ -200,7 +201,7 @@ public final class RenamedCluster {
      *
      * @return what the user should know
      */
-    static List<String> setAside(List<Path> directories, Instant now, Moves moves) throws IOException {
+    public static List<String> setAside(List<Path> directories, Instant now, Moves moves) throws IOException {
         List<String> remarks = new ArrayList<>();
         for (Path directory : directories) {
             if (firstEntry(directory).isPresent()) {

@@ -1,14 +1,15 @@
 package io.tidemark.pipeline.restore.directory;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
-import io.tidemark.pipeline.restore.OldCluster;
-import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.files.DirectoryState;
+import io.tidemark.pipeline.restore.files.RestoreMarker;
+import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -51,7 +52,7 @@ public final class TargetDirectory {
      * @param before the marker that this restore has already written with the plan of a repository that failed; null if there
      *     is none
      */
-    static DirectoryState startIn(Path directory, RestoreMarker ours, @Nullable RestoreMarker before) {
+    public static DirectoryState startIn(Path directory, RestoreMarker ours, @Nullable RestoreMarker before) {
         if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             requireOwner(directory.getParent(), directory);
             return DirectoryState.FRESH;
@@ -95,7 +96,7 @@ public final class TargetDirectory {
      *
      * @param system the system identifier of the backup
      */
-    static DirectoryState startOverStopped(
+    public static DirectoryState startOverStopped(
             Path directory,
             RestoreMarker ours,
             @Nullable RestoreMarker before,
@@ -125,7 +126,7 @@ public final class TargetDirectory {
      * Decides the same if the directory may hold the cluster itself, which will be renamed ({@code --in-place}). A server may
      * still run there while the plan is made.
      */
-    static DirectoryState startInPlace(
+    public static DirectoryState startInPlace(
             Path directory, RestoreMarker ours, @Nullable RestoreMarker before, SystemIdentifier system) {
         if (!Files.isDirectory(directory)
                 || RenamedCluster.firstEntry(directory).isEmpty()
@@ -174,7 +175,7 @@ public final class TargetDirectory {
     }
 
     /** Fails if a server runs in the directory, or may run there without being visible from here. */
-    static void requireNoServer(Path directory, OldCluster old) {
+    public static void requireNoServer(Path directory, OldCluster old) {
         ServerSigns signs;
         try {
             signs = ServerSigns.in(directory);
@@ -221,7 +222,7 @@ public final class TargetDirectory {
     }
 
     /** Returns the number of the user who runs the restore. */
-    static int ownUser() throws IOException {
+    public static int ownUser() throws IOException {
         return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     }
 }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.PackReader;

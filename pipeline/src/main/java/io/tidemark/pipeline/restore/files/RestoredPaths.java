@@ -1,12 +1,11 @@
 package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ChosenBranch;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
-import io.tidemark.pipeline.restore.directory.RestoreMarker;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;

@@ -1,16 +1,15 @@
 package io.tidemark.pipeline.restore.history;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.SecondObject;
-import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.catalog.sealed.SecondObject;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.branch.StoredContent;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

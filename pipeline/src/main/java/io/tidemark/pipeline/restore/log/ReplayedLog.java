@@ -7,15 +7,15 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
-import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.branch.WalBranch;
-import io.tidemark.pipeline.restore.directory.UnarchivedWal;
 import io.tidemark.pipeline.restore.history.Restorable;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.stage.SegmentRecords;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalReader;
@@ -66,7 +66,7 @@ public final class ReplayedLog {
     }
 
     /** A segment and the facts about it. */
-    record Found(WalSegmentName segment, LogFacts facts) {}
+    public record Found(WalSegmentName segment, LogFacts facts) {}
 
     /**
      * Finds the segments in which the answer to a question may lie. Segments that are missing or cannot be read are left out;
@@ -75,7 +75,7 @@ public final class ReplayedLog {
      * @param from a position in the first segment
      * @param end the position after the last segment
      */
-    Flux<Found> search(Lsn from, Lsn end, LogSpan.Order order, LogQuestion question) {
+    public Flux<Found> search(Lsn from, Lsn end, LogSpan.Order order, LogQuestion question) {
         return Flux.defer(() -> Flux.fromIterable(spans(from, end, order)))
                 .transform(inTurn(
                         span -> unarchived.has(span.first())
@@ -95,7 +95,7 @@ public final class ReplayedLog {
     }
 
     /** Fails if a segment could not be read during a search. */
-    void requireAllRead() {
+    public void requireAllRead() {
         unread().ifPresent(why -> {
             throw why;
         });
@@ -122,7 +122,7 @@ public final class ReplayedLog {
     }
 
     /** @param movedCatalogs as for {@link WalReader} */
-    Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
+    public Mono<WalEnd> records(WalSegmentName segment, Consumer<WalRecord> records, LongPredicate movedCatalogs) {
         return new SegmentRecords(segment, size, path.history(), WalReader.MAIN_DATA_BYTES)
                 .read(
                         file(segment).concatWith(file(next(segment)).onErrorComplete(ObjectMissing.class)),
@@ -135,19 +135,20 @@ public final class ReplayedLog {
      *
      * @param result asked after each segment; null to go on
      */
-    <T> Optional<T> readUntil(Publisher<Found> segments, Consumer<WalRecord> records, Supplier<@Nullable T> result) {
+    public <T> Optional<T> readUntil(
+            Publisher<Found> segments, Consumer<WalRecord> records, Supplier<@Nullable T> result) {
         return awaitOptional(Flux.from(segments)
                 .transform(
                         inTurn(found -> records(found.segment(), records).then(Mono.<T>fromSupplier(result::get)), 1))
                 .next());
     }
 
-    WalSegmentSize segmentSize() {
+    public WalSegmentSize segmentSize() {
         return size;
     }
 
     /** Returns the segment that recovery reads for a position. */
-    WalSegmentName segmentAt(Lsn lsn) {
+    public WalSegmentName segmentAt(Lsn lsn) {
         return path.segmentAt(lsn, size);
     }
 

@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.InvalidDatabase;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: PostgreSQL 17, {@code recoveryStopsBefore} and {@code recoveryStopsAfter} (xlogrecovery.c).
  */
-final class StopReading implements Consumer<WalRecord> {
+public final class StopReading implements Consumer<WalRecord> {
 
     private final RecoveryTarget target;
     private final boolean inclusive;
@@ -38,7 +38,7 @@ final class StopReading implements Consumer<WalRecord> {
     private @Nullable Lsn position;
 
     /** @param consistent the end of the backup */
-    StopReading(RestoreRequest request, Lsn consistent) {
+    public StopReading(RestoreRequest request, Lsn consistent) {
         this.target = request.target();
         this.inclusive = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE;
         this.consistent = consistent;
@@ -79,7 +79,7 @@ final class StopReading implements Consumer<WalRecord> {
     }
 
     /** Whether a transaction that ends at this time stops a recovery to a time. */
-    boolean isPast(Instant ended) {
+    public boolean isPast(Instant ended) {
         return target instanceof RecoveryTarget.Time time
                 && (inclusive ? ended.isAfter(time.time()) : !ended.isBefore(time.time()));
     }
@@ -111,17 +111,17 @@ final class StopReading implements Consumer<WalRecord> {
     }
 
     /** Whether recovery stops among these records. */
-    boolean isReached() {
+    public boolean isReached() {
         return position != null;
     }
 
     /** Whether recovery has replayed a commit among these records. */
-    boolean hasCommit() {
+    public boolean hasCommit() {
         return lastCommit.isValid();
     }
 
     /** Returns the result for the records so far. */
-    RecoveryStop stop() {
+    public RecoveryStop stop() {
         return new RecoveryStop(position, firstMark(lastCommit::isBefore), firstMark(lastCommit::isAfter));
     }
 

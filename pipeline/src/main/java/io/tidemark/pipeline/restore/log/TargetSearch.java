@@ -5,12 +5,12 @@ import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitList;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.restore.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.TransactionEnd;
 import io.tidemark.pipeline.wal.log.TransactionEnd.End;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.restore.log.ReplayedDatabases;
+import io.tidemark.pipeline.restore.draft.ReplayedDatabases;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Files;
 import java.util.Optional;
 

@@ -1,14 +1,15 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.TargetTime;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.event.Plural;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.branch.BranchName;
+import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RemovedSettings;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,15 +1,17 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.event.Progress;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.RestoreSource;
-import io.tidemark.pipeline.restore.directory.ReplacedCluster;
+import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.DirectoryState;
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.server.ServerSetting;
+import io.tidemark.pipeline.restore.replace.ReplacedCluster;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

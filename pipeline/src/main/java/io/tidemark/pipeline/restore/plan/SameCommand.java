@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.restore.plan;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.host.ShellWord;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.Standby;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
-import io.tidemark.pipeline.restore.tde.KeyChoice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

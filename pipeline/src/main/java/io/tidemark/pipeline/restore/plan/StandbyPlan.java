@@ -1,10 +1,11 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.RestoreRequest;
-import io.tidemark.pipeline.restore.Standby;
+import io.tidemark.pipeline.restore.draft.Draft;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
-import io.tidemark.pipeline.restore.server.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,7 @@
 /**
- * Makes the plan of a restore. Reads the repository and looks at the directories on this host; writes nothing.
- * Start with {@link io.tidemark.pipeline.restore.plan.RestorePlanner}, which chooses backup, timelines and WAL, and go on with {@code
- * PlanCompletion}, which decides about files, directories and settings.
- * Flow: RestoreRequest -> RestorePlanner -> Draft -> PlanCompletion -> RestorePlan -> PlanText, PlanReport (JSON).
+ * Completes the plan of a restore. Reads the repository and looks at the directories on this host; writes nothing.
+ * Start with {@link io.tidemark.pipeline.restore.plan.PlanCompletion}, which decides about files, directories and settings.
+ * Flow: Draft -> PlanCompletion -> RestorePlan -> PlanText, PlanReport (JSON).
  * Source: docs/restore.md.
  */
 @NullMarked

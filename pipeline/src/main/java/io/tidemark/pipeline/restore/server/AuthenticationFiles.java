@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -17,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param restored tells whether the backup has a file of this name at its top
  * @param remarks is told each change, and each file that is missing
  */
-record AuthenticationFiles(Path root, Predicate<String> restored, Consumer<String> remarks) {
+public record AuthenticationFiles(Path root, Predicate<String> restored, Consumer<String> remarks) {
     private static final Set<String> SETTINGS = Set.of("hba_file", "ident_file");
     private static final String OF_PATRONI = "overwritten by Patroni";
 
     /** Returns a configuration file with these lines changed. All other bytes stay. */
-    byte[] in(byte[] file) {
+    public byte[] in(byte[] file) {
         String text = new String(file, StandardCharsets.ISO_8859_1);
         String[] lines = text.split("\n", -1);
         for (int i = 0; i < lines.length; i++) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class AutoConf {
      *
      * @param files the configuration files; later ones override earlier ones
      */
-    static Optional<String> line(String setting, List<String> files) {
+    public static Optional<String> line(String setting, List<String> files) {
         String found = null;
         for (String file : files) {
             for (String line : file.split("\n", -1)) {
@@ -96,7 +97,7 @@ public final class AutoConf {
     }
 
     /** Returns the value that PostgreSQL reads from a line. Empty for a line without a value. */
-    static String value(String line) {
+    public static String value(String line) {
         Matcher matcher = VALUE.matcher(line);
         if (!matcher.find()) {
             return "";

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

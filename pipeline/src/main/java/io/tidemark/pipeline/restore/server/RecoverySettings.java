@@ -1,8 +1,9 @@
 package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

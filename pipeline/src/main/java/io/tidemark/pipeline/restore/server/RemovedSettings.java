@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.server;
 
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;
 
 /** Tells the user about lines that a restore has removed from {@code postgresql.auto.conf}. Pure. */
@@ -9,7 +10,7 @@ public final class RemovedSettings {
     private RemovedSettings() {}
 
     /** A standby's {@code primary_conninfo} may have a password, which must not reach a log. */
-    static String remark(String line) {
+    public static String remark(String line) {
         boolean secret =
                 AutoConf.name(line).equals("primary_conninfo") && line.matches("(?is).*(password|://[^/]*:[^/]*@).*");
         return REMARK + (secret ? "primary_conninfo (not shown, because it may contain a password)" : line);

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.server;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ChosenBranch;
+import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.host.ShellWord;
 import java.nio.file.Path;
 import java.util.ArrayList;

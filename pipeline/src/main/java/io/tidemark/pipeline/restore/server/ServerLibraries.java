@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@
  * Writes the settings with which a restored server starts, recovers and archives.
  * Start with {@link io.tidemark.pipeline.restore.server.RecoverySettings}; {@link io.tidemark.pipeline.restore.server.AutoConf} is the file
  * postgresql.auto.conf.
- * Flow: target and configuration -> ServerSetting -> AutoConf -> OwnFiles, which writes the files.
+ * Flow: target and configuration -> ServerSetting -> AutoConf -> restore.OwnFiles, which writes the files.
  * Source: PostgreSQL 17, documentation, "Archive Recovery" and "Recovery Target".
  */
 @NullMarked

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnSession;
+import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
@@ -29,9 +30,6 @@ import reactor.core.publisher.Mono;
 public final class ServerProcess {
     private static final int TAIL_BYTES = 64 << 10;
     private static final int SHOWN_LINES = 12;
-    private static final int PORT_LINE = 3;
-    private static final int SOCKET_LINE = 4;
-    private static final int STATUS_LINE = 7;
     private static final Pattern REPLAYING = Pattern.compile("startup +(?:recovering|waiting for) ([0-9A-F]{24})");
 
     private final Process starter;
@@ -107,27 +105,19 @@ public final class ServerProcess {
 
     /** Returns whether the server accepts connections. A hot standby does so during its recovery too. */
     boolean isReady() {
-        return pidLine(STATUS_LINE).equals("ready");
+        return PostmasterPid.ifReadable(data).filter(PostmasterPid::isReady).isPresent();
     }
 
     /** Returns the port; empty before the server has written it down. */
     public String port() {
-        return pidLine(PORT_LINE);
+        return PostmasterPid.ifReadable(data).map(PostmasterPid::port).orElse("");
     }
 
     /** Returns the directory of the first Unix socket; empty if there is none. */
     public String socketDirectory() {
-        return pidLine(SOCKET_LINE);
-    }
-
-    private String pidLine(int index) {
-        try {
-            String[] lines = new String(Files.readAllBytes(data.resolve("postmaster.pid")), StandardCharsets.UTF_8)
-                    .split("\n", -1);
-            return lines.length > index ? lines[index].strip() : "";
-        } catch (IOException none) {
-            return "";
-        }
+        return PostmasterPid.ifReadable(data)
+                .map(PostmasterPid::socketDirectory)
+                .orElse("");
     }
 
     /** Returns the segment that the title of the startup process names; empty if {@code update_process_title} is off. */

@@ -6,6 +6,7 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;

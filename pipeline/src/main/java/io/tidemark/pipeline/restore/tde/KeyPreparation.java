@@ -15,6 +15,7 @@ import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.PrincipalKeys;

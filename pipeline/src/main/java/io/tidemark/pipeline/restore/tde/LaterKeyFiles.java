@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.tde;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.KeyChange;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;

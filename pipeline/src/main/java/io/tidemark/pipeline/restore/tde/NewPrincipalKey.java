@@ -10,6 +10,7 @@ import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Optional;

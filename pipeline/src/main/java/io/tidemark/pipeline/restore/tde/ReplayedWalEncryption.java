@@ -11,6 +11,7 @@ import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange.Encryption;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.util.List;
 import java.util.Optional;

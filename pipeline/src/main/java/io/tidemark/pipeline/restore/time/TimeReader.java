@@ -1,6 +1,6 @@
 package io.tidemark.pipeline.restore.time;
 
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
 import java.time.Clock;

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.tde.replay;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.rmgr.MainData;

@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.wal.SegmentReport;
 import io.tidemark.pipeline.wal.WalRecord;

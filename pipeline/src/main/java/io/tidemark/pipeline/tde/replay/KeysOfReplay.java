@@ -6,11 +6,12 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.SealedObjects;
-import io.tidemark.pipeline.catalog.StoredSegments;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.catalog.Unreadable;
-import io.tidemark.pipeline.catalog.WalState;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.SegmentForm;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.CheckWal;
 import io.tidemark.pipeline.stage.SegmentRecords;
@@ -123,7 +124,7 @@ public final class KeysOfReplay {
                 .thenReturn(found);
     }
 
-    private Mono<KeyChanges> checked(OneSegment found, StoredSegments.Form form, TimelineHistory history) {
+    private Mono<KeyChanges> checked(OneSegment found, SegmentForm form, TimelineHistory history) {
         CheckWal check = new CheckWal(
                 new SegmentCheck(found.segment, form.extent(), stored.system().value(), history));
         return Buffers.drained(check.apply(file(found.segment)))

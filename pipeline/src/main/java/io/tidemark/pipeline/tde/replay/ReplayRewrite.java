@@ -9,7 +9,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
-import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.PostgresFailed;

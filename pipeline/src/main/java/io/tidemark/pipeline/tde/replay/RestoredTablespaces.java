@@ -2,7 +2,7 @@ package io.tidemark.pipeline.tde.replay;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.JsonFields;
+import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.PostgresFailed;

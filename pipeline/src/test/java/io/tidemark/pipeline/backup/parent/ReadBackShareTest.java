@@ -2,7 +2,7 @@ package io.tidemark.pipeline.backup.parent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.SegmentRuns;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;

@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.heap.CatalogChange;
 import io.tidemark.pipeline.wal.heap.CatalogRow;

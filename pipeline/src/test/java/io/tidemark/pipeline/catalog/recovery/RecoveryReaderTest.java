@@ -2,16 +2,16 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
-import io.tidemark.pipeline.restore.Backups;
-import io.tidemark.pipeline.restore.TestBackup;
-import io.tidemark.pipeline.restore.TestRepository;
-import io.tidemark.pipeline.restore.Wal;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
+import io.tidemark.pipeline.catalog.testing.Wal;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

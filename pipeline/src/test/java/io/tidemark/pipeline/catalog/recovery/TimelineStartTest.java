@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.ObjectNames;
-import io.tidemark.pipeline.catalog.StoredHistory;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
-import io.tidemark.pipeline.restore.TestRepository;
-import io.tidemark.pipeline.restore.Wal;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
+import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.ByteBuffer;

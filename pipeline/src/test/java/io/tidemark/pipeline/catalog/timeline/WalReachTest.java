@@ -7,7 +7,8 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.restore.Wal;
+import io.tidemark.pipeline.catalog.log.SegmentRuns;
+import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import org.junit.jupiter.api.Test;
 

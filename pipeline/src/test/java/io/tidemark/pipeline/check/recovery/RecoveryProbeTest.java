@@ -2,7 +2,7 @@ package io.tidemark.pipeline.check.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;

@@ -3,19 +3,22 @@ package io.tidemark.pipeline.cli.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.engine.operation.BackupOperation.Expired;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.maintenance.change.RunMode;
+import io.tidemark.pipeline.maintenance.expire.Estate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
 import io.tidemark.pipeline.maintenance.expire.HoldReport;
 import io.tidemark.sinks.AccessRefused;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -102,5 +105,18 @@ final class ExpireTextTest {
                 .containsExactly(
                         "backup 20261120T020000Z-0a1b2c in repository \"paris\" had expired; it is back, and held",
                         "  MISSING       pack 3");
+    }
+
+    @Test
+    void walThatMustStayForAnUnfinishedBackup_isNamedInTheReportOfABackup() {
+        Estate estate = new Estate();
+        estate.days(2);
+        BackupLabel running = estate.label();
+        estate.intent(running, null, null, List.of());
+
+        ExpiryReport report = estate.expire(Estate.keepLast(1, Duration.ofDays(7)));
+
+        assertThat(ExpireText.lines(List.of(new BackupOperation.Expired("a", report, null))))
+                .anyMatch(line -> line.contains(running.value()));
     }
 }

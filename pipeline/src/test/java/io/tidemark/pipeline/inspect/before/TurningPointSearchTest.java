@@ -8,8 +8,8 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
 import io.tidemark.pipeline.catalog.names.RemovedObjects;
-import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.wal.MadeNames;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.RowChange;
@@ -100,7 +100,7 @@ final class TurningPointSearchTest {
 
         assertThatThrownBy(() -> find(statement, Candidates.Choice.NOBODY))
                 .hasMessageContaining("21 transactions match")
-                .extracting(ErrorText::of)
+                .extracting(TurningPointSearchTest::wholeText)
                 .asString()
                 .contains("--lsn " + accident + " --exclusive");
         assertThat(find(statement, candidates -> {
@@ -129,11 +129,11 @@ final class TurningPointSearchTest {
                 .isInstanceOf(RefusedForSafety.class)
                 .hasMessageContaining("there may be more: transaction 711");
         assertThatThrownBy(() -> find("update orders"))
-                .extracting(ErrorText::of)
+                .extracting(TurningPointSearchTest::wholeText)
                 .asString()
                 .contains("no committed update of public.orders", "pg_switch_wal");
         assertThatThrownBy(() -> find("update order"))
-                .extracting(ErrorText::of)
+                .extracting(TurningPointSearchTest::wholeText)
                 .asString()
                 .contains("no table of that name");
     }
@@ -149,5 +149,10 @@ final class TurningPointSearchTest {
         return TurningPointSearch.of("paris", archive.log(), await(archive.log().spans()), null, archive.cpu())
                 .map(search -> search.find(statement, choice))
                 .orElseThrow();
+    }
+
+    private static String wholeText(Throwable failure) {
+        TidemarkException ours = (TidemarkException) failure;
+        return ours.getMessage() + ours.details() + ours.hint().orElse("");
     }
 }

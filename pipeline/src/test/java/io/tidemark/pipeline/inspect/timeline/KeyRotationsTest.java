@@ -2,8 +2,8 @@ package io.tidemark.pipeline.inspect.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.CaptureName;
-import io.tidemark.pipeline.catalog.Node;
+import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.KeyRotation;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Backup;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Cause;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap.Fork;

@@ -3,15 +3,15 @@ package io.tidemark.pipeline.maintenance.expire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SmallDocuments;
 import io.tidemark.pipeline.catalog.heads.BackupHeads;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.testing.RecordingStore;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package io.tidemark.pipeline.maintenance.expire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.expiry.RemovalMarks;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.copy.Share;

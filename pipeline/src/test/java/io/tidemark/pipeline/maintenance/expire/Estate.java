@@ -6,18 +6,16 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.CatalogName;
-import io.tidemark.pipeline.catalog.Facts;
-import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SealedBody;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.expiry.Intent;
 import io.tidemark.pipeline.catalog.holdings.BackupClosure;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
@@ -26,6 +24,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.RetentionRules;
@@ -59,7 +59,7 @@ import reactor.core.scheduler.Schedulers;
  * A cluster that archives one segment an hour into a repository in memory, and takes a backup when a test says so. Its clock
  * moves only when a test moves it.
  */
-final class Estate {
+public final class Estate {
     static final SystemIdentifier SYSTEM = SystemIdentifier.parse("7710995161739907408");
     static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
     static final Compress COMPRESS = new Compress(1, Schedulers.immediate());
@@ -78,7 +78,7 @@ final class Estate {
     private int made;
     private final Map<BackupLabel, List<ManifestLine.Pack>> packs = new HashMap<>();
 
-    Estate() {
+    public Estate() {
         this(new Turns(0));
     }
 
@@ -107,7 +107,7 @@ final class Estate {
         }
     }
 
-    static RetentionPolicy keepLast(int count, Duration grace) {
+    public static RetentionPolicy keepLast(int count, Duration grace) {
         return new RetentionPolicy(
                 new RetentionRules(count, null, null, null, null, null, null, grace), ZoneOffset.UTC);
     }
@@ -136,7 +136,7 @@ final class Estate {
     }
 
     /** Lets days pass, with one backup each. */
-    void days(int days) {
+    public void days(int days) {
         for (int i = 0; i < days; i++) {
             hours(22);
             backup(null);
@@ -169,7 +169,7 @@ final class Estate {
         return new WalSegmentName(TimelineId.FIRST, number >>> 8, number & 255);
     }
 
-    BackupLabel label() {
+    public BackupLabel label() {
         return BackupLabel.of(clock.now, ++made);
     }
 
@@ -187,7 +187,7 @@ final class Estate {
         return label;
     }
 
-    void intent(
+    public void intent(
             BackupLabel label, @Nullable BackupLabel parent, @Nullable WalSegmentName first, List<BackupLabel> uses) {
         Intent intent = new Intent(
                 label,
@@ -264,7 +264,7 @@ final class Estate {
         one(repository.objects().put(name, body));
     }
 
-    ExpiryReport expire(RetentionPolicy policy) {
+    public ExpiryReport expire(RetentionPolicy policy) {
         return expire(policy, RunMode.APPLY);
     }
 

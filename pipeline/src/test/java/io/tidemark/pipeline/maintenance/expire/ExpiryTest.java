@@ -3,12 +3,10 @@ package io.tidemark.pipeline.maintenance.expire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.BackupLabel;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.cli.repository.ExpireText;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.RetentionRules;
-import io.tidemark.pipeline.engine.operation.BackupOperation;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
@@ -165,18 +163,6 @@ final class ExpiryTest {
         assertThat(report.left()).isEmpty();
         // 48 segments are older than the kept backup. The two expired backups still have two each.
         assertThat(report.expiredSegments()).isEqualTo(44);
-    }
-
-    @Test
-    void walThatMustStayForAnUnfinishedBackup_isNamedInTheReportOfABackup() {
-        estate.days(2);
-        BackupLabel running = estate.label();
-        estate.intent(running, null, null, List.of());
-
-        ExpiryReport report = estate.expire(Estate.keepLast(1, WEEK));
-
-        assertThat(ExpireText.lines(List.of(new BackupOperation.Expired("a", report, null))))
-                .anyMatch(line -> line.contains(running.value()));
     }
 
     /** The standby's primary was promoted in the backup's last segment, so only the new timeline has that segment. */

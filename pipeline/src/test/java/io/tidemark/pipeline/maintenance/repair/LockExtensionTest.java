@@ -4,8 +4,8 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;

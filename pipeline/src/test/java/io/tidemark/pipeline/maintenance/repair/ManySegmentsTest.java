@@ -5,7 +5,7 @@ import static io.tidemark.pipeline.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.keys.RepositoryAccess;

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.restore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

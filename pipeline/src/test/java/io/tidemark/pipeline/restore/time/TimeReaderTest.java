@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.pipeline.catalog.TargetTime;
+import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;

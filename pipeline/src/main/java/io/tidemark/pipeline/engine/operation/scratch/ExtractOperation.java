@@ -1,13 +1,13 @@
 package io.tidemark.pipeline.engine.operation.scratch;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.pipeline.catalog.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

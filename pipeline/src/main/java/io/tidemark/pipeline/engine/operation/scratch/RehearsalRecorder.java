@@ -2,8 +2,8 @@ package io.tidemark.pipeline.engine.operation.scratch;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.tidemark.pipeline.catalog.RehearsalName;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.RepositorySettings;

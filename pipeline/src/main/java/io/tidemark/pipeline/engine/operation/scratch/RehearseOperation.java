@@ -2,7 +2,7 @@ package io.tidemark.pipeline.engine.operation.scratch;
 
 import static io.tidemark.pipeline.control.Await.within;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
@@ -15,9 +15,9 @@ import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
-import io.tidemark.pipeline.restore.RecoveryTarget;
-import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.Amcheck;
 import io.tidemark.pipeline.restore.scratch.CheckResult;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;

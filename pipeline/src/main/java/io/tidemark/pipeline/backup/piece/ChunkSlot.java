@@ -1,0 +1,42 @@
+package io.tidemark.pipeline.backup.piece;
+
+import com.github.luben.zstd.Zstd;
+import io.tidemark.pipeline.catalog.manifest.ChunkReference;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Memory for one chunk, as it was read and compressed. Allocating such large arrays is slow, so slots are used again. A slot
+ * belongs to one chunk from reading until the chunk lies in a pack.
+ */
+public final class ChunkSlot {
+    private static final int ROOM = (int) Zstd.compressBound(ChunkReference.MAX_CHUNK_BYTES);
+
+    private byte[] plain = new byte[ROOM];
+    private byte[] packed = new byte[ROOM];
+
+    /** Returns the array for the chunk as it was read. {@link #swap} exchanges the array. */
+    public byte[] plain() {
+        return plain;
+    }
+
+    /** Returns the array for the compressed chunk. {@link #swap} exchanges the array. */
+    public byte[] packed() {
+        return packed;
+    }
+
+    /**
+     * Exchanges the two arrays. Used after pages were decrypted into the array for compressed bytes, so that they need not be
+     * copied back.
+     */
+    public void swap() {
+        byte[] opened = packed;
+        packed = plain;
+        plain = opened;
+    }
+
+    /** Returns a free slot, or a new one if there is none. */
+    public static ChunkSlot from(ConcurrentLinkedQueue<ChunkSlot> free) {
+        ChunkSlot slot = free.poll();
+        return slot == null ? new ChunkSlot() : slot;
+    }
+}

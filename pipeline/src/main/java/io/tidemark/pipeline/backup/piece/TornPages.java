@@ -1,0 +1,143 @@
+package io.tidemark.pipeline.backup.piece;
+
+import io.tidemark.crypto.postgres.ForkNumber;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.catalog.manifest.PageChecksums;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.wal.BlockImage;
+import io.tidemark.pipeline.wal.BlockReference;
+import io.tidemark.pipeline.wal.BlockReference.Initialization;
+import io.tidemark.pipeline.wal.WalRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides about pages of a running server that had a wrong checksum or header. The server may have been writing such a page
+ * while it was read ("torn"): then either half may be old or zero, and its LSN proves nothing. The WAL of the backup decides.
+ * If the first record that changes the page contains the whole page, the page is torn and harmless, because replay overwrites
+ * it. Every other page is bad.
+ *
+ * <p>The WAL is complete only at the end of the backup, so all pages wait until then. For one thread at a time.
+ */
+public final class TornPages {
+    /**
+     * Pages are torn by rare coincidence. If there are more than this, something else is wrong; the others count as bad, so
+     * that memory stays bounded.
+     */
+    static final int MAX_PAGES = 1 << 16;
+
+    private final Lsn start;
+    private final Map<FilePath, List<Page>> pages = new HashMap<>();
+    private final Map<Place, Fate> fates = new HashMap<>();
+    private int undecided;
+    private boolean isWalRead;
+
+    private record Place(RelFileLocator relation, ForkNumber fork, long block) {}
+
+    private record Page(Place place, Lsn lsn) {}
+
+    private enum Fate {
+        UNDECIDED,
+        TORN,
+        BAD
+    }
+
+    /** @param start the redo point of the backup's checkpoint */
+    public TornPages(Lsn start) {
+        this.start = start;
+    }
+
+    /**
+     * Remembers a page that may be torn. Returns false if it has to count as bad.
+     *
+     * @param block its number in the relation fork
+     * @param lsn LSN in its header; 0 if the header is impossible
+     */
+    public boolean remembers(FilePath file, RelationSegment relation, long block, Lsn lsn) {
+        Place place = new Place(relation.locator(), relation.fork(), block);
+        if (fates.size() == MAX_PAGES || fates.putIfAbsent(place, Fate.UNDECIDED) != null) {
+            return false;
+        }
+        undecided++;
+        pages.computeIfAbsent(file, none -> new ArrayList<>()).add(new Page(place, lsn));
+        return true;
+    }
+
+    public boolean isEmpty() {
+        return fates.isEmpty();
+    }
+
+    /** Whether further WAL records can still decide anything. */
+    public boolean isUndecided() {
+        return undecided > 0;
+    }
+
+    /** Takes one record of the backup's WAL; called for all of them in order. */
+    public void replay(WalRecord record) {
+        if (record.start().lsn().isBefore(start)) {
+            return;
+        }
+        for (BlockReference block : record.blocks()) {
+            Place place = new Place(block.relation(), block.fork(), block.block());
+            if (fates.get(place) == Fate.UNDECIDED) {
+                fates.put(place, isWhole(block) ? Fate.TORN : Fate.BAD);
+                undecided--;
+            }
+        }
+    }
+
+    private static boolean isWhole(BlockReference block) {
+        BlockImage image = block.image();
+        return block.initialization() == Initialization.MADE_ANEW
+                || image != null && image.use() == BlockImage.Use.RESTORE;
+    }
+
+    /**
+     * Called when the WAL was read up to the backup's stop: no record changes the pages that are still undecided, so they are
+     * bad.
+     */
+    public void walEnded() {
+        isWalRead = true;
+    }
+
+    /** Returns the file's line with its torn and bad pages. */
+    public StoredFile finalLine(StoredFile file, Lsn stop) {
+        List<Page> remembered = pages.getOrDefault(file.path(), List.of());
+        if (remembered.stream().allMatch(page -> isTorn(page, stop))) {
+            return file;
+        }
+        BlockSpans torn = new BlockSpans();
+        List<Long> bad = new ArrayList<>();
+        file.checksums().bad().forEach(span -> {
+            for (long block = span.firstPage(); block < span.firstPage() + span.count(); block++) {
+                bad.add(block);
+            }
+        });
+        for (Page page : remembered) {
+            if (isTorn(page, stop)) {
+                torn.add(page.place().block());
+            } else {
+                bad.add(page.place().block());
+            }
+        }
+        BlockSpans spans = new BlockSpans();
+        bad.stream().sorted().forEach(spans::add);
+        return file.withChecksums(new PageChecksums(PageChecksums.State.FAILED, spans.list(), torn.list()));
+    }
+
+    /**
+     * If the WAL could not be read, the LSN of the page itself decides. It is right if the first half of the page was already
+     * written.
+     */
+    private boolean isTorn(Page page, Lsn stop) {
+        Fate fate = fates.getOrDefault(page.place(), Fate.BAD);
+        return fate == Fate.UNDECIDED
+                ? !isWalRead && !page.lsn().isBefore(start) && !page.lsn().isAfter(stop)
+                : fate == Fate.TORN;
+    }
+}

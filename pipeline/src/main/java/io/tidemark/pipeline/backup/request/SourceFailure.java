@@ -1,0 +1,39 @@
+package io.tidemark.pipeline.backup.request;
+
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.failure.UsageError;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+
+/** Turns errors of the file system into failures of the backup. */
+public final class SourceFailure {
+    private SourceFailure() {}
+
+    /** For errors while the data directory is read. */
+    public static TidemarkException ofSource(IOException e) {
+        String file = e instanceof FileSystemException failed && failed.getFile() != null
+                ? failed.getFile()
+                : "a file of the data directory";
+        if (e instanceof AccessDeniedException) {
+            return new UsageError(
+                    "no permission to read " + file, "run the backup as the owner of the data directory", e);
+        }
+        if (e instanceof NoSuchFileException) {
+            return new RefusedForSafety(file + " vanished while it was read: the directory is not stopped", e);
+        }
+        return new IntegrityFailed("reading " + file + " failed: " + e.getMessage(), e);
+    }
+
+    /** For errors of the temporary files, such as that in which the manifest is sorted. */
+    public static TidemarkException ofSpill(IOException e) {
+        return new StoreFailed(
+                "the temporary file for sorting or indexing the files failed: " + e.getMessage(),
+                "set TMPDIR to a directory with room for about 1000 bytes a file of the cluster",
+                e);
+    }
+}

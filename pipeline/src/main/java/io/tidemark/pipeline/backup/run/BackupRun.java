@@ -1,0 +1,386 @@
+package io.tidemark.pipeline.backup.run;
+
+import static io.tidemark.sinks.InTurn.inTurn;
+import static io.tidemark.sinks.SideBySide.sideBySide;
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
+import com.github.luben.zstd.ZstdCompressCtx;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.backup.pack.ChunkWork;
+import io.tidemark.pipeline.backup.pack.EarlierLost;
+import io.tidemark.pipeline.backup.pack.EncryptionDetector;
+import io.tidemark.pipeline.backup.pack.EntrySort;
+import io.tidemark.pipeline.backup.pack.ManifestBuilder;
+import io.tidemark.pipeline.backup.pack.NewPack;
+import io.tidemark.pipeline.backup.pack.Packing;
+import io.tidemark.pipeline.backup.pack.SortedEntry;
+import io.tidemark.pipeline.backup.pack.Spill;
+import io.tidemark.pipeline.backup.parent.BackedUpCluster;
+import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.piece.ChunkSlot;
+import io.tidemark.pipeline.backup.piece.FinalCheck;
+import io.tidemark.pipeline.backup.piece.Piece;
+import io.tidemark.pipeline.backup.piece.Piece.Chunk;
+import io.tidemark.pipeline.backup.piece.Tally;
+import io.tidemark.pipeline.backup.request.BackupEvent;
+import io.tidemark.pipeline.backup.request.BackupParts;
+import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.backup.request.SourceFailure;
+import io.tidemark.pipeline.backup.request.TargetSet;
+import io.tidemark.pipeline.backup.tde.PlainTables;
+import io.tidemark.pipeline.backup.tde.TdeSummary;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.BackupKind;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.event.Event;
+import io.tidemark.pipeline.failure.Busy;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * One backup while it is made: what becomes of the pieces of a cluster's files, wherever these were read.
+ *
+ * <ol>
+ *   <li>{@link #store} chooses an earlier backup to build on, and says in every repository that this backup runs ({@link Intents}).
+ *   <li>It finds out how each file is encrypted ({@link EncryptionDetector}), then checks and compresses its chunks, several at once ({@link ChunkWork}).
+ *   <li>It puts the chunks into packs ({@link Packing}), and uploads each pack to all repositories ({@link TargetSet}).
+ *   <li>{@link #publish} compares the result with its source once more ({@link FinalCheck}) and uploads the manifest. Only now the backup exists.
+ * </ol>
+ *
+ * <p>The steps follow each other, on changing threads. Closing the run frees everything, at any moment.
+ */
+public final class BackupRun implements AutoCloseable {
+
+    private final BackupParts parts;
+    private final BackupSettings settings;
+    private final BackupLabel label;
+    private final SystemIdentifier system;
+    private final TargetSet targets;
+    private final Intents intents;
+    private final EncryptionDetector detector;
+    private final ChunkWork work;
+    private final Spill spill;
+    private final EntrySort entries;
+    private final Packing packing;
+    private final ConcurrentLinkedQueue<ChunkSlot> slots = new ConcurrentLinkedQueue<>();
+    private final List<ManifestLine.Pack> packs = new ArrayList<>();
+    private final EntryFindings findings;
+    private volatile Map<String, String> notes = Map.of();
+    private EarlierPages earlier = EarlierPages.none("");
+
+    /**
+     * @param detector given, closed with the run
+     * @param pageBytes the cluster's block size
+     */
+    public BackupRun(
+            BackupParts parts,
+            BackupLabel label,
+            SystemIdentifier system,
+            Node node,
+            EncryptionDetector detector,
+            int pageBytes) {
+        this.parts = parts;
+        this.settings = parts.settings();
+        this.label = label;
+        this.system = system;
+        this.targets = new TargetSet(parts.targets(), parts.cpu(), parts.events());
+        SealedObjects first = parts.targets().get(0).objects();
+        BackupRace race = new BackupRace(first, system, label, parts.claim(), parts.clock());
+        this.intents = new Intents(targets, system, label, node, settings, parts.clock(), parts.cpu(), race);
+        this.detector = detector;
+        this.work = new ChunkWork(parts.pageDigests(), settings.format().digests(), settings.level(), pageBytes);
+        this.spill = new Spill(settings.spillDirectory(), parts.random());
+        this.entries = new EntrySort(spill, settings.sortBytes());
+        this.packing = new Packing(
+                label, settings, parts.clock(), UnpooledByteBufAllocator.DEFAULT, entries, pageBytes, slots);
+        this.findings = new EntryFindings(parts.events());
+    }
+
+    public BackupLabel label() {
+        return label;
+    }
+
+    /** Returns the repositories that the backup goes to. */
+    public TargetSet targets() {
+        return targets;
+    }
+
+    /** Returns free memory for chunks: readers take a slot from here, and packing puts it back. */
+    public ConcurrentLinkedQueue<ChunkSlot> slots() {
+        return slots;
+    }
+
+    /** Returns what earlier backups have of the cluster's pages. Known before the first piece is asked for. */
+    public EarlierPages earlier() {
+        return earlier;
+    }
+
+    /**
+     * Says which WAL the backup needs; called before {@link #store}.
+     *
+     * @param segment no restore of this backup reads WAL before it
+     */
+    public void needFrom(WalSegmentName segment) {
+        intents.needFrom(segment);
+    }
+
+    /**
+     * Chooses the earlier backup that this one builds on, puts the intent, then all pieces as packs. Completes when every pack
+     * is durable; fails with {@code KeysFailed} where pg_tde's keys are not this cluster's.
+     *
+     * @param pieces in the order of reading, each file's chunks in a row; read as fast as packs are uploaded
+     */
+    public Mono<Void> store(BackedUpCluster origin, Flux<? extends Piece> pieces) {
+        return chooseParent(origin)
+                .thenMany(packs(pieces))
+                .transform(sideBySide(this::upload, settings.uploads(), 1))
+                .transform(inTurn(stored -> {
+                    packs.add(stored);
+                    return intents.keep();
+                }))
+                .then(Mono.fromRunnable(detector::requireRightKeys));
+    }
+
+    /** Adds fields to the metadata of the manifest, for the next backup. */
+    public void note(Map<String, String> fields) {
+        notes = Map.copyOf(fields);
+    }
+
+    /** Renews the intent where it is old, so that this backup still counts as running. */
+    public Mono<Void> keepIntent() {
+        return intents.keep();
+    }
+
+    /** Does the work. Where it fails or is cancelled, the repositories hear that this backup does not run any more. */
+    public <T> Mono<T> whileAnnounced(Mono<T> work) {
+        Flux<Void> heartbeats = Flux.interval(Intents.HEARTBEAT, parts.cpu())
+                .onBackpressureDrop()
+                .transform(inTurn(tick -> intents.heartbeat(), 1));
+        Mono<T> beating =
+                Mono.using(() -> heartbeats.onErrorComplete().subscribe(), timer -> work, Disposable::dispose);
+        return Mono.usingWhen(
+                Mono.just(intents),
+                kept -> beating,
+                kept -> Mono.empty(),
+                (kept, failure) -> kept.withdraw(),
+                Intents::withdraw);
+    }
+
+    /**
+     * Makes the manifest and uploads it.
+     *
+     * @param check blocks on files
+     * @param warnings for the report
+     * @param reading how a running server's data was read; null of a stopped directory
+     * @param began when the backup did
+     * @return the backup, which exists from now on
+     */
+    public Mono<BackupResult> publish(
+            FinalCheck check, List<String> warnings, BackupResult.@Nullable Reading reading, Instant began) {
+        return Mono.fromCallable(() -> manifest(check))
+                .subscribeOn(parts.files())
+                .onErrorMap(IOException.class, SourceFailure::ofSpill)
+                .flatMap(made -> targets.put(
+                                ObjectNames.manifest(system, label),
+                                made.body(parts.files()),
+                                BackupRun::requirePublished)
+                        .then(Mono.defer(() -> encryption(check, made.footer())))
+                        .map(encryption -> new BackupResult(
+                                check.header().on(earlier.parent()),
+                                earlier.whyFull(),
+                                made.footer(),
+                                storedBytes(),
+                                findings.badFiles(),
+                                findings.badFileCount(),
+                                encryption,
+                                warnings,
+                                targets.stillIn(),
+                                targets.whyDropped(),
+                                Duration.between(began, parts.clock().instant()),
+                                reading)));
+    }
+
+    private Mono<TdeSummary> encryption(FinalCheck check, Footer footer) {
+        SealedObjects stored = targets.remaining().get(0).objects();
+        return findings.encryption(
+                check.keys(),
+                detector.plainWithKey(),
+                PlainTables.of(stored, check.header(), footer.files(), check.keys(), parts.cpu()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        packing.close();
+        work.close();
+        detector.close();
+        spill.close();
+    }
+
+    private Mono<Void> chooseParent(BackedUpCluster origin) {
+        return new ParentChoice(parts, targets, intents, origin)
+                .choose(label.time())
+                .doOnNext(this::buildOn)
+                .then();
+    }
+
+    private void buildOn(EarlierPages found) {
+        earlier = found;
+        packing.beginAbove(found.highestPack());
+        found.interrupted()
+                .forEach(interrupted ->
+                        parts.events().report(Event.of(BackupEvent.GOES_ON).with("backup", interrupted)));
+    }
+
+    /** Packs as they become full: one is filled while those before are uploaded. */
+    private Flux<NewPack> packs(Flux<? extends Piece> pieces) {
+        Tally tally = new Tally();
+        return pieces.map(tally::<Piece>enter)
+                .transform(inTurn(piece -> detector.detect(piece.item()).map(piece::with)))
+                .transform(sideBySideInOrder(
+                        piece -> compress(piece.item()).map(piece::with), settings.chunksInFlight(), 1))
+                .publishOn(parts.files(), 1)
+                .concatMapIterable(piece -> pack(tally.leave(piece)), 1)
+                .concatWith(Flux.defer(() -> {
+                    tally.requireAll();
+                    return Flux.fromIterable(packing.end());
+                }))
+                .doOnDiscard(NewPack.class, NewPack::release);
+    }
+
+    private Mono<Piece> compress(Piece piece) {
+        if (piece instanceof Piece.Untouched untouched) {
+            return earlier.packs(untouched.earlier())
+                    .<Piece>map(in -> new Piece.Untouched(untouched.file(), untouched.earlier(), in))
+                    .onErrorMap(EarlierLost::new);
+        }
+        return piece instanceof Chunk chunk
+                ? chunk.file()
+                        .earlier(earlier::file)
+                        .flatMap(known -> Mono.<Piece>fromCallable(() -> work.done(chunk, known))
+                                .subscribeOn(parts.cpu()))
+                : Mono.just(piece);
+    }
+
+    private List<NewPack> pack(Piece piece) {
+        if (piece instanceof Chunk chunk) {
+            parts.progress().advance(chunk.length());
+        } else if (piece instanceof Piece.Untouched untouched) {
+            parts.progress().advance(untouched.file().stat().size());
+        }
+        try {
+            return packing.accept(piece);
+        } catch (IOException e) {
+            throw SourceFailure.ofSpill(e);
+        }
+    }
+
+    private Mono<ManifestLine.Pack> upload(NewPack pack) {
+        return Mono.using(
+                () -> pack,
+                held -> targets.put(ObjectNames.pack(system, label, held.number()), held.body(), TargetSet::requireOurs)
+                        .thenReturn(new ManifestLine.Pack(held.number(), label, held.objectLength())),
+                NewPack::release);
+    }
+
+    private long storedBytes() {
+        return packs.stream().mapToLong(ManifestLine.Pack::objectLength).sum();
+    }
+
+    /** Merges all entries into a manifest, each compared once more with its source on the way. */
+    private ManifestBuilder.Made manifest(FinalCheck check) throws IOException {
+        try (ZstdCompressCtx zstd = new ZstdCompressCtx()) {
+            zstd.setLevel(settings.level())
+                    .setChecksum(true)
+                    .setContentSize(true)
+                    .setDictID(false);
+            ManifestBuilder builder = new ManifestBuilder(spill, zstd);
+            Header header = check.header().on(earlier.parent());
+            builder.line(header);
+            List<ManifestLine.Pack> used = usedPacks();
+            for (ManifestLine.Pack pack : used) {
+                builder.line(pack);
+            }
+            for (ManifestLine.Tablespace tablespace : check.tablespaces()) {
+                builder.line(tablespace);
+            }
+            for (ManifestLine.Capture capture : captures(check)) {
+                builder.line(capture);
+            }
+            EntrySort.Merge sorted = entries.sorted();
+            for (Optional<SortedEntry> next = sorted.next(); next.isPresent(); next = sorted.next()) {
+                ManifestLine.Entry entry = builder.entry(next.get().line().bytes, check::finalLine);
+                check.require(entry, next.get().evidence());
+                findings.add(entry);
+            }
+            return builder.end((digest, footer, frames) -> {
+                check.requireWhole(footer);
+                Facts common = Facts.of("manifest", digest, parts.clock().instant(), settings.tool())
+                        .ofFormat(settings.format().number());
+                for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
+                    common = common.with(note.getKey(), note.getValue());
+                }
+                return LiveBytes.into(
+                        ManifestFacts.of(common, header, footer, storedBytes(), frames), label, used, packing.used());
+            });
+        }
+    }
+
+    /** Returns this backup's captures, and those of earlier backups that files refer to which were not read again; by name. */
+    private List<ManifestLine.Capture> captures(FinalCheck check) {
+        Set<ManifestLine.Capture> all = new LinkedHashSet<>(check.keys().captures());
+        all.addAll(packing.keys());
+        return all.stream()
+                .sorted(Comparator.comparing((ManifestLine.Capture capture) ->
+                                capture.capture().value())
+                        .thenComparing(capture -> capture.node().toString()))
+                .toList();
+    }
+
+    /** Returns all packs of this backup, and those of earlier backups that files still refer to. */
+    private List<ManifestLine.Pack> usedPacks() {
+        List<ManifestLine.Pack> all =
+                new ArrayList<>(earlier.packs(packing.used().keySet()));
+        all.addAll(packs);
+        all.sort(Comparator.comparingInt(ManifestLine.Pack::number));
+        packing.requireAmong(all);
+        return all;
+    }
+
+    /** The manifest's name decides: another object there is the end of this backup. */
+    private static Mono<Void> requirePublished(PutReceipt receipt) {
+        boolean abandoned = receipt instanceof PutReceipt.Conflict conflict
+                && conflict.theirs()
+                        .text("backup")
+                        .filter(BackupKind.ABANDONED.toString()::equals)
+                        .isPresent();
+        return abandoned
+                ? Mono.error(new Busy("this backup took longer than its intent said and was declared abandoned: "
+                        + receipt.name() + " is taken; nothing was published"))
+                : TargetSet.requireOurs(receipt);
+    }
+}

@@ -1,0 +1,150 @@
+package io.tidemark.pipeline.catalog.sealed;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.stage.ContentDigest;
+import io.tidemark.pipeline.stage.DigestStage;
+import io.tidemark.pipeline.stage.FactsFrame;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * The content of a sealed object that is to be written: Zstandard frames, facts and a footer (docs/FORMAT.md). It can be
+ * written several times, also to several repositories at once. Each attempt reads the source again, which must return the same file each time.
+ */
+public final class SealedBody {
+    /** A placeholder for frames that the caller made: the caller also knows their facts. */
+    private static final ContentDigest NOT_ASKED = new ContentDigest("0".repeat(64), 0);
+
+    private final Supplier<Attempt> attempts;
+    // null if the source gives frames already
+    private final @Nullable Compress compress;
+    /** The end of the body is written only after this has completed. */
+    private final Mono<Void> turn;
+
+    /** Whether the source gives facts and footer too. */
+    private final boolean whole;
+
+    /**
+     * One reading of the source.
+     *
+     * @param source given; subscribed to once
+     * @param factsOf called after this reading has ended; the facts must contain the digest it receives
+     */
+    public record Attempt(Flux<ByteBuf> source, Function<ContentDigest, Facts> factsOf) {
+        private Attempt with(String fact, String value) {
+            return new Attempt(source, factsOf.andThen(facts -> facts.with(fact, value)));
+        }
+    }
+
+    private SealedBody(Supplier<Attempt> attempts, @Nullable Compress compress, Mono<Void> turn, boolean whole) {
+        this.whole = whole;
+        this.attempts = attempts;
+        this.compress = compress;
+        this.turn = turn;
+    }
+
+    /**
+     * Makes a body that compresses a file.
+     *
+     * @param file the file's bytes, given; requested once per attempt
+     * @param factsOf called after the file has been read; the facts must contain the digest it receives
+     */
+    public static SealedBody ofFile(
+            Supplier<Flux<ByteBuf>> file, Function<ContentDigest, Facts> factsOf, Compress compress) {
+        return ofAttempts(() -> new Attempt(file.get(), factsOf), compress);
+    }
+
+    /** Makes a body that compresses a file, and learns facts while it reads. Attempts overlap, so each needs its own state. */
+    public static SealedBody ofAttempts(Supplier<Attempt> attempts, Compress compress) {
+        return new SealedBody(attempts, compress, Mono.empty(), /* whole= */ false);
+    }
+
+    /**
+     * Makes a body of a small file in memory.
+     *
+     * @param file lent; it must not change while the body is used
+     */
+    public static SealedBody ofBytes(ByteBuffer file, Function<ContentDigest, Facts> factsOf, Compress compress) {
+        return ofFile(() -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(file))), factsOf, compress);
+    }
+
+    /**
+     * Makes a body of frames that the caller compressed, as for packs and manifests.
+     *
+     * @param frames Zstandard frames with content size and checksum, given; requested once per attempt
+     * @param facts called once per attempt, after all frames have been given out; {@code size} and {@code sha256} describe the
+     *     expanded file, or what {@link Facts#digestOfFrames} says
+     */
+    public static SealedBody ofFrames(Supplier<Flux<ByteBuf>> frames, Supplier<Facts> facts) {
+        return new SealedBody(
+                () -> new Attempt(frames.get(), ignoredDigestOfFrames -> facts.get()),
+                null,
+                Mono.empty(),
+                /* whole= */ false);
+    }
+
+    /** Makes a body of the content of another object, which has its facts and its footer already. */
+    public static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
+        return new SealedBody(
+                () -> new Attempt(Flux.defer(content), ignoredDigest -> facts), null, Mono.empty(), /* whole= */ true);
+    }
+
+    /** Returns the same body with one fact added or replaced. */
+    public SealedBody with(String fact, String value) {
+        return new SealedBody(() -> attempts.get().with(fact, value), compress, turn, whole);
+    }
+
+    /**
+     * Returns the same body, whose end is written only after {@code other} has completed. All but the last bytes may be
+     * uploaded before that, because no store shows an incomplete object. If {@code other} fails, the body fails.
+     */
+    public SealedBody after(Mono<Void> other) {
+        return new SealedBody(attempts, compress, other, whole);
+    }
+
+    /** Returns frames, facts and footer, given. {@code made} receives the facts before they are written. */
+    Flux<ByteBuf> content(Consumer<Facts> made) {
+        return Flux.defer(() -> {
+            Attempt attempt = attempts.get();
+            if (whole) {
+                made.accept(attempt.factsOf().apply(NOT_ASKED));
+                return attempt.source();
+            }
+            if (compress == null) {
+                return ended(attempt.source(), Mono.just(NOT_ASKED).map(attempt.factsOf()), made);
+            }
+            DigestStage digest = new DigestStage();
+            return ended(
+                    attempt.source().transform(digest::apply).transform(compress::apply),
+                    digest.digest().map(attempt.factsOf()),
+                    made);
+        });
+    }
+
+    private Flux<ByteBuf> ended(Flux<ByteBuf> frames, Mono<Facts> facts, Consumer<Facts> made) {
+        return frames.concatWith(turn.then(Mono.empty()))
+                .concatWith(facts.doOnNext(made).map(all -> FactsFrame.write(all.toJson())));
+    }
+
+    /** Returns the facts alone. To do so, it reads the source once. */
+    Mono<Facts> facts() {
+        return Mono.defer(() -> {
+            Attempt attempt = attempts.get();
+            if (whole) {
+                return Mono.just(attempt.factsOf().apply(NOT_ASKED));
+            }
+            DigestStage digest = new DigestStage();
+            return Buffers.drained(digest.apply(attempt.source()))
+                    .then(digest.digest())
+                    .map(attempt.factsOf());
+        });
+    }
+}

@@ -1,0 +1,23 @@
+package io.tidemark.pipeline.host;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Where an installation of Tidemark is.
+ *
+ * @param launcher the script {@code tidemark}
+ * @param libraries the directory of its jars and class-data archives
+ */
+public record Installation(Path launcher, Path libraries) {
+    public List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(libraries)) {
+            return files.filter(file -> file.toString().matches(".*(\\.(jar|jsa|classes)|/tidemark-client)"))
+                    .sorted()
+                    .toList();
+        }
+    }
+}

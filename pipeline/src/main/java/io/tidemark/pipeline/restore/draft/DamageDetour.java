@@ -1,0 +1,111 @@
+package io.tidemark.pipeline.restore.draft;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.wal.WalReader;
+import io.tidemark.sinks.ObjectMissing;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import reactor.core.publisher.Flux;
+
+/**
+ * Keeps a plan away from the damage that its repository remembers. A record alone never refuses a restore, because it may be out of
+ * date: a corrupt backup is still tried if there is no other, and damaged WAL is read again first.
+ */
+public record DamageDetour(RestoreRequest request, Draft draft) {
+    /**
+     * Returns a draft with an earlier backup if the chosen one is corrupt and the result is the same. With {@code --immediate} it
+     * would not be the same.
+     *
+     * @param planning makes a draft that uses only the given backups
+     */
+    Draft avoiding(List<Header> backups, Function<List<Header>, Draft> planning) {
+        KnownDamage known = draft.system().inventory().damage();
+        Damage damage = known.backups().get(draft.backup().label());
+        if (damage == null) {
+            return draft;
+        }
+        String corrupt = "backup " + draft.backup().label() + " is damaged (" + damage.why() + ")";
+        List<Header> sound = known.sound(backups);
+        if (!sound.isEmpty() && request.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
+            try {
+                Draft other = planning.apply(sound);
+                if (other.path().equals(draft.path())
+                        && other.end().equals(draft.end())
+                        && other.until().equals(draft.until())
+                        && !other.meetsDamage()) {
+                    return other.noting(corrupt + ": an earlier backup is used, and more WAL is replayed");
+                }
+            } catch (TidemarkException | BranchUndecided noOtherWay) {
+                // The damaged backup is the only one that leads to the target.
+            }
+        }
+        return draft.noting(
+                corrupt + ": the restore fails if it needs the damaged part; tidemark verify --repair may help");
+    }
+
+    /**
+     * Fails with {@link IntegrityFailed} if recovery would meet WAL that is still damaged.
+     *
+     * @param others the drafts of all repositories that recovery asks for WAL
+     */
+    public void requireSoundWal(List<Draft> others) {
+        for (Damage damage : draft.damagedWal()) {
+            WalSegmentName segment = requireNonNull(damage.object().walSegment());
+            if (damage.kind() == Damage.Kind.BAD_RECORD || damage.kind() == Damage.Kind.BROKEN_CHAIN) {
+                requireRecords(segment);
+            } else if (others.stream()
+                    .allMatch(other -> other.system().inventory().damage().blocks(segment))) {
+                requireReadable(segment);
+            }
+        }
+    }
+
+    private void requireReadable(WalSegmentName segment) {
+        try {
+            awaitDone(Buffers.drained(draft.log().stored().content(segment, draft.segmentSize()))
+                    .onErrorComplete(ObjectMissing.class));
+        } catch (RuntimeException corrupt) {
+            if (!Unreadable.isDamaged(corrupt)) {
+                throw corrupt;
+            }
+            throw new CorruptSegment(segment, corrupt).refusal(draft.log(), draft.backup());
+        }
+    }
+
+    /** Reads the segment with its neighbours, as recovery will. */
+    private void requireRecords(WalSegmentName segment) {
+        WalSegmentSize size = draft.segmentSize();
+        List<WalSegmentName> near = Stream.of(-1L, 0L, 1L)
+                .map(step -> draft.path().segmentAt(segment.start(size).plus(step * size.bytes()), size))
+                .filter(one -> one.end(size).isAfter(draft.backup().redo())
+                        && one.start(size).isBefore(draft.replayEnd()))
+                .toList();
+        WalReader reader = new WalReader(near.get(0), draft.path().history(), 0, record -> {});
+        awaitDone(Buffers.each(
+                        Flux.fromIterable(near)
+                                .transform(inTurn(one -> draft.log().stored().content(one, size), 1)),
+                        buffer -> reader.feed(buffer.nioBuffer()))
+                .onErrorComplete(Unreadable::isDamagedOrWithoutKey));
+        reader.end()
+                .map(end -> end.recordsEnd().isValid() ? end.recordsEnd() : end.at())
+                .filter(end -> end.isBefore(draft.replayEnd())
+                        && !end.isBefore(draft.backup().redo()))
+                .ifPresent(end -> new DamagedRecord(draft, end).requireTarget(request));
+    }
+}

@@ -1,0 +1,127 @@
+package io.tidemark.pipeline.restore.draft;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.TimelineStart;
+import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Compares the drafts of several repositories. Above all, it keeps a restore to the latest point from using a repository that lags behind, because a
+ * better one has failed: it would end with 0 and without the last commits. Every other target is looked up in the WAL, so a repository either has it or
+ * not.
+ */
+public final class DraftComparison {
+    private DraftComparison() {}
+
+    /**
+     * Sorts the drafts by how far they reach, and then by whether they need something that is damaged. A draft whose WAL goes on where the newest timeline has branched off comes after all others, however far it
+     * reaches: its repository does not know of the promotion, and has what the old primary wrote afterwards.
+     */
+    public static void sortBestFirst(List<Draft> drafts) {
+        drafts.stream()
+                .max(Comparator.comparing(draft -> draft.path().timeline()))
+                .ifPresent(newest -> drafts.sort(Comparator.comparing((Draft draft) -> !newest.passesEndOf(draft))
+                        .thenComparing(Draft::end, Comparator.reverseOrder())
+                        .thenComparing(Draft::meetsDamage)));
+    }
+
+    /**
+     * Fails with {@link BranchUndecided} if a draft has commits that the best one lacks, and that are newer than its timeline. A trial may have archived
+     * into one repository, while only another one has the later commits of production. {@link ParallelTimelines} does the same within one repository.
+     *
+     * @param drafts the best one first
+     */
+    public static void requireNoneParallel(RestoreRequest request, List<Draft> drafts) {
+        if (drafts.size() < 2
+                || request.timeline() != null
+                || request.follow() != RestoreRequest.Follow.TARGET
+                || !isLatest(request) && request.target().kind() != RecoveryTarget.Kind.TIME) {
+            return;
+        }
+        Draft best = drafts.get(0);
+        for (Draft other : drafts) {
+            TimelineId timeline = other.path().timeline();
+            Instant last = other.lastCommit();
+            TimelineId newer =
+                    best.passesEndOf(other) ? null : best.path().after(timeline).orElse(null);
+            if (last == null
+                    || newer == null
+                    || best.system()
+                            .marks()
+                            .and(other.system().marks())
+                            .abandoned()
+                            .contains(timeline)) {
+                continue;
+            }
+            Instant begun = new TimelineStart(
+                            best.source().objects(), best.system().system(), best.segmentSize())
+                    .atTheLatest(newer)
+                    .orElse(null);
+            if (begun != null && last.isAfter(begun)) {
+                String sign =
+                        "repository \"" + other.source().name() + "\" has a transaction of " + TargetTime.setting(last);
+                throw ParallelTimelines.undecided(
+                        best.path().timeline(),
+                        List.of(new ParallelTimelines.Parallel(timeline, newer, begun, sign)),
+                        best.tree());
+            }
+        }
+    }
+
+    /**
+     * Fails if a repository is used in place of one whose WAL reaches further.
+     *
+     * @param why why the better repository cannot be used
+     */
+    public static void requireAsFar(RestoreRequest request, Draft used, Draft better, Throwable why) {
+        boolean asFar = used.passesEndOf(better) && !used.end().isBefore(better.end());
+        if (isLatest(request) && !asFar) {
+            throw refusal(
+                    used,
+                    "its WAL ends at " + used.end() + ", and that of \""
+                            + better.source().name() + "\" at " + better.end(),
+                    why);
+        }
+    }
+
+    /**
+     * Fails if an optional repository is used although no required one has shown how far the WAL goes. The old cluster's own last
+     * WAL shows that too.
+     *
+     * @param why why a required repository cannot be used
+     */
+    public static void requireComplete(RestoreRequest request, Draft optional, Throwable why) {
+        if (isLatest(request)
+                && optional.system()
+                        .unarchived()
+                        .lastWrite(optional.wal().through())
+                        .isEmpty()) {
+            Instant last = optional.lastCommit();
+            throw refusal(
+                    optional,
+                    "it is optional and may lag behind"
+                            + (last == null ? "" : "; its last transaction is from " + TargetTime.setting(last)),
+                    why);
+        }
+    }
+
+    private static boolean isLatest(RestoreRequest request) {
+        return request.target().kind() == RecoveryTarget.Kind.LATEST;
+    }
+
+    private static RefusedForSafety refusal(Draft used, String lag, Throwable why) {
+        String name = used.source().name();
+        return new RefusedForSafety(
+                "repository \"" + name + "\" may not have the last commits: " + lag
+                        + ". The better repository cannot be used: " + why.getMessage(),
+                "bring that repository back, or restore what this one has: --repository " + ShellWord.of(name),
+                why);
+    }
+}

@@ -1,0 +1,364 @@
+package io.tidemark.pipeline.restore.draft;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
+import io.tidemark.pipeline.catalog.recovery.TimelineStart;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.branch.BackupElsewhere;
+import io.tidemark.pipeline.restore.branch.BranchChoice;
+import io.tidemark.pipeline.restore.branch.WalBranch;
+import io.tidemark.pipeline.restore.draft.ClusterReader.StoredCluster;
+import io.tidemark.pipeline.restore.history.HistoryChoice;
+import io.tidemark.pipeline.restore.history.Restorable;
+import io.tidemark.pipeline.restore.history.TargetChoice;
+import io.tidemark.pipeline.restore.history.WalSurvey;
+import io.tidemark.pipeline.restore.log.LastTransaction;
+import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.log.TargetSearch;
+import io.tidemark.pipeline.restore.log.WalAsFound;
+import io.tidemark.pipeline.restore.log.WalProof;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.unarchived.OldKeys;
+import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
+import io.tidemark.pipeline.tde.PrincipalKeys;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Makes the first half of a plan for one repository: which backup the restore begins with, along which timelines recovery goes,
+ * and how far the archived WAL reaches. One use.
+ * <ol>
+ * <li>{@link ClusterReader} reads which backups and timelines the repository has.
+ * <li>{@link WalSurvey} adds the WAL that only the old cluster has, if the restore replaces one.
+ * <li>{@link TargetChoice} chooses the timeline that holds the target, and the newest backup before the target.
+ * <li>{@link BranchChoice} chooses between several contents of the same WAL segment, if the repository has such segments.
+ * <li>{@link TargetSearch} finds the position of a transaction or a restore point in the WAL, if the target is one. The planner
+ * then goes back to step 3, with this position as the target.
+ * <li>{@link WalProof} checks that all WAL up to the target is there.
+ * <li>{@link StopSearch} finds the record at which recovery stops, so that this is not inside a DROP DATABASE.
+ * </ol>
+ */
+public final class RestorePlanner {
+    private final RestoreSource source;
+    private final RestoreRequest request;
+    private final PrincipalKeys principals;
+    private final OldKeys oldKeys;
+    private final HistoryChoice histories;
+    private final ClusterReader reader;
+    private final Scheduler files;
+    private final List<String> notes = new ArrayList<>();
+    private final Function<SystemIdentifier, TimelineMarks> elsewhere;
+    private TimelineMarks marks = TimelineMarks.NONE;
+
+    /**
+     * @param principals asked only for WAL that is stored under pg_tde's encryption, if the repository does not have its
+     *     internal keys
+     * @param elsewhere returns what the other repositories say about abandoned timelines
+     */
+    public RestorePlanner(
+            RestoreSource source,
+            RestoreRequest request,
+            PrincipalKeys principals,
+            OldKeys oldKeys,
+            Function<SystemIdentifier, TimelineMarks> elsewhere,
+            Scheduler files) {
+        this.files = files;
+        this.oldKeys = oldKeys;
+        this.elsewhere = elsewhere;
+        this.source = source;
+        this.request = request;
+        this.principals = principals;
+        this.histories = new HistoryChoice(source, request);
+        this.reader = new ClusterReader(source, request, histories);
+    }
+
+    /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
+    public Draft draft(List<Restorable> systems) {
+        StoredCluster stored = reader.read(systems);
+        SystemIdentifier system = stored.system().system();
+        marks = stored.system()
+                .marks()
+                .and(stored.histories().isEmpty() ? TimelineMarks.NONE : elsewhere.apply(system));
+        leaveOutOddSegments(stored);
+        Lsn first =
+                stored.backups().stream().map(Header::redo).min(Lsn::compareTo).orElseThrow();
+        WalAsFound asFound = new WalAsFound(source, system, principals);
+        asFound.look(stored.system().asFound(), first, stored.segmentSize());
+        stored.countOtherForms(asFound);
+        StoredCluster cluster = withExactStarts(withOldWal(stored));
+        return new DamageDetour(request, draft(cluster, asFound))
+                .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
+    }
+
+    private Draft draft(StoredCluster cluster, WalAsFound asFound) {
+        return timelineOfTransaction(cluster)
+                .map(only -> chooseAndCheck(
+                        cluster, request.withTimeline(only), "the one that has the transaction", asFound))
+                .orElseGet(() -> chooseAndCheck(cluster, request, null, asFound));
+    }
+
+    /** Searches a transaction on each timeline that may have it, and returns the only one that does. Empty for other targets. */
+    private Optional<TimelineId> timelineOfTransaction(StoredCluster cluster) {
+        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
+        List<TransactionPlace> places = new TargetChoice(timelines, cluster.backups(), request)
+                .searchedForTransaction().stream()
+                        .map(timeline -> TransactionPlace.on(timeline, source, request, cluster))
+                        .toList();
+        return places.isEmpty() ? Optional.empty() : TransactionPlace.only(places);
+    }
+
+    /** Adds the segments and timelines that only the cluster has which the restore replaces, and then the streamed WAL. */
+    private StoredCluster withOldWal(StoredCluster cluster) {
+        Header newest = cluster.backups().get(cluster.backups().size() - 1);
+        UnarchivedWal found =
+                new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
+        cluster.system().add(found, cluster.segmentSize());
+        Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
+        all.putAll(found.timelines());
+        cluster.system().addStreamed(all, cluster.segmentSize());
+        return cluster.withHistories(all);
+    }
+
+    private void leaveOutOddSegments(StoredCluster cluster) {
+        WalSegmentSize size = cluster.segmentSize();
+        List<WalSegmentName> odd = cluster.system().leaveOut(size);
+        if (!odd.isEmpty()) {
+            notes.add("objects that are not WAL of this cluster, whose segments have " + size.bytes()
+                    + " bytes, were left out: " + odd.get(0) + (odd.size() == 1 ? "" : " and others"));
+        }
+    }
+
+    /**
+     * Finds out when a timeline really began, if its history file was archived after the target's time. Archiving may have been
+     * late, and then the target still belongs to this timeline.
+     */
+    private StoredCluster withExactStarts(StoredCluster cluster) {
+        if (!(request.target() instanceof RecoveryTarget.Time target)) {
+            return cluster;
+        }
+        TimelineStart start =
+                new TimelineStart(source.objects(), cluster.system().system(), cluster.segmentSize());
+        Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
+        all.replaceAll((timeline, one) ->
+                one.begun() != null && one.begun().isAfter(target.time()) ? start.exactly(one) : one);
+        return cluster.withHistories(all);
+    }
+
+    /**
+     * Chooses backup, timelines and WAL, and checks that they lead to the target.
+     *
+     * @param aimed the request. Its target is a position if a transaction or a restore point was found in the WAL
+     * @param why why the timeline in {@code aimed} was chosen; null if no timeline was chosen yet
+     */
+    private Draft chooseAndCheck(
+            StoredCluster cluster, RestoreRequest aimed, @Nullable String why, WalAsFound asFound) {
+        Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
+        TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
+        TargetChoice.Choice chosen = choosing.choose();
+        TargetChoice.Choice choice =
+                why == null ? chosen : new TargetChoice.Choice(chosen.backup(), chosen.path(), why);
+        histories.requireDecided(choice.path());
+        WalReach reach = timelines.reach(choice.path(), choice.backup().redo());
+        Lsn until = new WalProof(
+                        aimed,
+                        choice.backup(),
+                        reach,
+                        List.of(),
+                        cluster.system().expiredWal())
+                .until();
+        choosing.presumed(chosen).ifPresent(path -> {
+            new ParallelTimelines(
+                            source.objects(),
+                            cluster.system().system(),
+                            new RecoveryModel(timelines, cluster.backups()),
+                            cluster.system().unarchived()::lastCommit)
+                    .requireNone(path);
+            new LeftOutCommits(source, cluster.system(), timelines, aimed).requireNone(path);
+        });
+        WalBranch branch;
+        try {
+            branch = new BranchChoice(source, aimed, cluster.system(), timelines, choice)
+                    .along(reach, until)
+                    .withHistories(histories.contents(choice.path()));
+        } catch (BackupElsewhere elsewhere) {
+            return withoutBackup(cluster, choice.backup(), aimed, why, asFound, elsewhere);
+        }
+        Optional<Lsn> position = position(cluster, aimed.target(), choice, branch);
+        return position.isPresent()
+                ? chooseAndCheck(cluster, aimedAt(position.get(), choice), choice.why(), asFound)
+                : withBackupBeforeStop(cluster, checked(cluster, aimed, timelines, choice, branch, asFound));
+    }
+
+    /** Plans with an earlier backup if recovery must stop before a DROP DATABASE that began before this backup ended. */
+    private Draft withBackupBeforeStop(StoredCluster cluster, Draft draft) {
+        Lsn instead = draft.stop().instead();
+        if (instead == null || !instead.isBefore(draft.backup().stop().lsn())) {
+            return draft;
+        }
+        // Aim at the mark itself, which the next search then finds again and stops before.
+        RestoreRequest atMark = aimedAt(instead, draft.choice()).withInclusion(RestoreRequest.Inclusion.INCLUSIVE);
+        try {
+            return chooseAndCheck(cluster, atMark, draft.choice().why(), draft.asFound());
+        } catch (RefusedForSafety noEarlierBackup) {
+            return draft.with(draft.stop().withoutGoingBack());
+        }
+    }
+
+    private RestoreRequest aimedAt(Lsn position, TargetChoice.Choice choice) {
+        return request.withTarget(new RecoveryTarget.Position(position))
+                .withTimeline(choice.path().timeline());
+    }
+
+    /**
+     * Returns the position of a transaction or a restore point. Empty for other targets. Also empty if the target was not
+     * found, but may lie in WAL that is missing.
+     */
+    private Optional<Lsn> position(
+            StoredCluster cluster, RecoveryTarget target, TargetChoice.Choice choice, WalBranch branch) {
+        if (!TargetSearch.isNeededFor(target)) {
+            return Optional.empty();
+        }
+        TargetSearch search = new TargetSearch(
+                log(cluster, choice, branch),
+                cluster.redosOn(choice.path()),
+                branch.wal().end(cluster.segmentSize()));
+        Optional<Lsn> found = search.find(target);
+        if (found.isEmpty()
+                && branch.wal().through() != null
+                && branch.wal().gaps().isEmpty()) {
+            throw search.refusal(target);
+        }
+        return found;
+    }
+
+    private ReplayedLog log(StoredCluster cluster, TargetChoice.Choice choice, WalBranch branch) {
+        return new ReplayedLog(source, cluster.system(), cluster.segmentSize(), choice.path(), branch);
+    }
+
+    /**
+     * Plans with an earlier backup, because the chosen backup lies on another branch of the WAL. Refuses if the user has asked
+     * for this backup.
+     */
+    private Draft withoutBackup(
+            StoredCluster cluster,
+            Header backup,
+            RestoreRequest aimed,
+            @Nullable String why,
+            WalAsFound asFound,
+            BackupElsewhere elsewhere) {
+        List<Header> others =
+                cluster.backups().stream().filter(one -> !one.equals(backup)).toList();
+        if (request.backup() != null || others.isEmpty()) {
+            throw new RefusedForSafety(
+                    elsewhere.getMessage() + "; the target is on the other branch",
+                    "choose an earlier backup, or the backup's own branch: --branch");
+        }
+        notes.add(elsewhere.getMessage() + ": an earlier backup is used");
+        try {
+            return chooseAndCheck(cluster.withBackups(others), aimed, why, asFound);
+        } catch (RefusedForSafety refused) {
+            throw new RefusedForSafety(
+                    elsewhere.getMessage() + "; without it: " + refused.getMessage(),
+                    refused.hint().orElse("choose the backup's own branch: --branch"),
+                    refused);
+        }
+    }
+
+    /** Checks that recovery can reach the target: no WAL is missing on the way, and encrypted segments can be opened. */
+    private Draft checked(
+            StoredCluster cluster,
+            RestoreRequest aimed,
+            Timelines timelines,
+            TargetChoice.Choice choice,
+            WalBranch branch,
+            WalAsFound asFound) {
+        WalReach wal = branch.wal();
+        Lsn end = wal.end(timelines.size());
+        WalProof proof = new WalProof(
+                aimed,
+                choice.backup(),
+                wal,
+                asFound.unusable(),
+                cluster.system().expiredWal());
+        LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);
+        proof.requireWithoutGap(proof.needsLastTransaction() ? last.known().orElse(null) : null);
+        proof.requireAtLeast(
+                request.atLeast() instanceof RecoveryTarget.Time
+                        ? last.knownUntil().orElse(null)
+                        : null);
+        StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
+        LastSegment newest = new LastSegment.Reader(source, cluster.system(), cluster.segmentSize(), branch, asFound)
+                .read(choice.path(), request.target());
+        CorruptSegment corrupt = newest.corrupt();
+        if (corrupt != null
+                && search.find().replayEnd(end).isAfter(corrupt.segment().start(cluster.segmentSize()))) {
+            throw corrupt.refusal(log(cluster, choice, branch), choice.backup());
+        }
+        Instant complete = last.completeUntil(request.target(), newest.completeUntil());
+        List<TimelineId> forks = timelines
+                .forksOf(choice.path())
+                .map(TimelinePath::timeline)
+                .filter(fork -> !timelines.isAbandoned(fork))
+                .toList();
+        proof.requireTarget(complete, last.nearest(request.target(), complete), choice.path(), forks);
+        List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
+        asFound.requireOpen(closed);
+        var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
+        proof.requireRecordAtTarget(found.getT2());
+        Instant lastCommit = found.getT1().map(LastTransaction.End::time).orElse(null);
+        return new Draft(
+                source,
+                cluster.system(),
+                choice,
+                timelines.lines(),
+                wal,
+                proof.end(),
+                proof.until(),
+                newest,
+                lastCommit,
+                asFound,
+                branch,
+                found.getT2(),
+                notes(closed, branch));
+    }
+
+    private List<String> notes(List<WalSegmentName> closed, WalBranch branch) {
+        List<String> all = new ArrayList<>(reader.notes());
+        all.addAll(notes);
+        all.addAll(branch.notes());
+        marks.abandoned()
+                .forEach(timeline -> all.add("timeline " + timeline.number()
+                        + " is abandoned: a restore ends on it only if you ask for it"));
+        if (!closed.isEmpty()) {
+            all.add("WAL segments on the way that are stored under pg_tde's encryption: " + closed.size() + ", "
+                    + closed.get(0)
+                    + " first: archive-get decrypts them, and their keys are available here; tidemark wal convert stores them like"
+                    + " all other segments");
+        }
+        return all;
+    }
+}

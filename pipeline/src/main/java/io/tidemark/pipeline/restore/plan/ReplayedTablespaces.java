@@ -1,0 +1,40 @@
+package io.tidemark.pipeline.restore.plan;
+
+import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
+import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
+import io.tidemark.pipeline.tde.replay.RestoredTablespaces.Location;
+import io.tidemark.pipeline.wal.CreatedTablespaces;
+import io.tidemark.pipeline.wal.CreatedTablespaces.Place;
+
+/**
+ * Decides where tablespaces go that were created after the backup. The restored server creates them when it replays the WAL.
+ */
+public final class ReplayedTablespaces {
+    private ReplayedTablespaces() {}
+
+    /** Returns the file that tells archive-get where these tablespaces go. */
+    public static RestoredTablespaces marker(RestorePlan plan) {
+        return new RestoredTablespaces(
+                switch (plan.request().lineage()) {
+                    case COPY -> Location.INSIDE;
+                    case SAME_CLUSTER -> Location.ORIGINAL;
+                },
+                plan.draft().path().timeline());
+    }
+
+    /**
+     * Decides the same for the WAL that lies in the backup itself. Tablespaces that the backup has stay where the restore has
+     * put them.
+     */
+    public static CreatedTablespaces inOwnWal(RestoreRequest request, ManifestSurvey survey) {
+        return request.lineage() == Lineage.COPY
+                ? CreatedTablespaces.INSIDE
+                : (tablespace, location) ->
+                        survey.links().containsKey(RestoredPaths.TABLESPACES.child(Long.toString(tablespace)))
+                                ? Place.INSIDE
+                                : Place.AS_RECORDED;
+    }
+}

@@ -1,0 +1,39 @@
+package io.tidemark.pipeline.restore.request;
+
+import io.tidemark.pipeline.host.EnumWord;
+import java.nio.file.Path;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user has said about the cluster that a restore replaces.
+ *
+ * @param walFrom a directory with WAL that has survived its data directory, absolute; null if there is none
+ * @param consents the refusals that the user has overruled
+ */
+public record OldCluster(@Nullable Path walFrom, Set<Consent> consents) {
+    public static final OldCluster NOTHING_SAID = new OldCluster(null, Set.of());
+
+    public enum Consent {
+        /** Commits that only the old cluster's WAL has may be left out. */
+        WITHOUT_OLD_WAL,
+        /** No server runs, although there is a {@code postmaster.pid}. */
+        ASSUME_STOPPED,
+        /** Production may come back with the data of some databases only. */
+        EMPTY_OTHER_DATABASES;
+
+        /** Returns the option of {@code restore}. */
+        @Override
+        public String toString() {
+            return "--" + EnumWord.of(this);
+        }
+    }
+
+    public OldCluster {
+        consents = Set.copyOf(consents);
+    }
+
+    public boolean allows(Consent consent) {
+        return consents.contains(consent);
+    }
+}

@@ -1,0 +1,124 @@
+package io.tidemark.pipeline.restore.start;
+
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.directory.RenamedCluster;
+import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.server.AutoConf;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the command that starts the restored server on this host. Debian keeps the configuration in {@code
+ * /etc/postgresql/VERSION/NAME}, where {@code pg_ctl} does not find it. Blocks.
+ *
+ * @param clusters the directory in which Debian keeps the configuration of its clusters
+ */
+public record StartCommand(Path clusters) {
+    private static final int MAX_OPTIONS_BYTES = 64 << 10;
+    private static final Pattern CONFIG_FILE = Pattern.compile("config_file=([^\"\n]+)\"");
+
+    /** Returns the command for a restore that has been carried out. */
+    public String of(RestorePlan plan) {
+        Path data = plan.directory();
+        Optional<List<String>> debian = debian(data);
+        if (debian.isPresent()) {
+            return String.join(" ", debian.get());
+        }
+        String start =
+                program(plan.draft().backup().cluster().postgres()) + " start -D " + ShellWord.of(data.toString());
+        if (plan.request().lineage() == RestoreRequest.Lineage.COPY) {
+            return start + " -o '-p 5433'";
+        }
+        if (Files.exists(data.resolve("postgresql.conf"))) {
+            return start;
+        }
+        String configuration = usedBefore(data).orElse("/PATH/TO/postgresql.conf");
+        // pg_ctl gives these options to a shell
+        return start + " -o "
+                + ShellWord.of("-c config_file=" + ShellWord.of(configuration).replace('\'', '"'));
+    }
+
+    /**
+     * Returns Debian's command if Debian manages this cluster. A cluster of Debian's is a directory with a {@code
+     * postgresql.conf} that names the data directory. Source: postgresql-common, {@code PgCommon.pm}.
+     */
+    public Optional<List<String>> debian(Path data) {
+        for (Path version : entries(clusters)) {
+            for (Path cluster : entries(version)) {
+                Path configuration = cluster.resolve("postgresql.conf");
+                if (Files.isReadable(configuration) && isFor(configuration, data)) {
+                    return Optional.of(List.of(
+                            "pg_ctlcluster",
+                            version.getFileName().toString(),
+                            cluster.getFileName().toString(),
+                            "start"));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isFor(Path configuration, Path data) {
+        try {
+            String text = Files.readString(configuration, StandardCharsets.ISO_8859_1);
+            Optional<String> named =
+                    AutoConf.line("data_directory", List.of(text)).map(AutoConf::value);
+            return named.isPresent() && Files.isSameFile(Path.of(named.get()), data);
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private static List<Path> entries(Path directory) {
+        List<Path> entries = new ArrayList<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+            all.forEach(entries::add);
+        } catch (IOException e) {
+            return List.of();
+        }
+        entries.sort(null);
+        return entries;
+    }
+
+    /**
+     * Returns the configuration file of the server that was there before. PostgreSQL keeps the options of its last start in a
+     * file. Source: PostgreSQL 17, {@code CreateOptsFile}.
+     */
+    public static Optional<String> usedBefore(Path data) {
+        try {
+            for (Path cluster : RenamedCluster.clustersAt(data)) {
+                Path options = cluster.resolve("postmaster.opts");
+                if (Files.isRegularFile(options) && Files.size(options) < MAX_OPTIONS_BYTES) {
+                    Matcher found = CONFIG_FILE.matcher(Files.readString(options, StandardCharsets.ISO_8859_1));
+                    if (found.find()) {
+                        return Optional.of(found.group(1));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the path of {@code pg_ctl}. Debian and Red Hat have a directory for each major version, which is usually not in
+     * the PATH.
+     */
+    private static String program(int major) {
+        return Stream.of("/usr/lib/postgresql/" + major + "/bin/pg_ctl", "/usr/pgsql-" + major + "/bin/pg_ctl")
+                .filter(program -> Files.isExecutable(Path.of(program)))
+                .findFirst()
+                .orElse("pg_ctl");
+    }
+}

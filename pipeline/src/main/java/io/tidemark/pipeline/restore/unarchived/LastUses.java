@@ -1,0 +1,59 @@
+package io.tidemark.pipeline.restore.unarchived;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out when each timeline of the unarchived WAL was last written to, and when its last commit was. Blocks. */
+public final class LastUses {
+    private LastUses() {}
+
+    public static UnarchivedWal addTo(UnarchivedWal found) throws IOException {
+        for (TimelineId timeline : found.segments().keySet().stream()
+                .map(WalSegmentName::timeline)
+                .distinct()
+                .toList()) {
+            add(found, timeline);
+        }
+        return found;
+    }
+
+    private static void add(UnarchivedWal found, TimelineId timeline) throws IOException {
+        List<WalSegmentName> newestFirst = found.segments().descendingKeySet().stream()
+                .filter(segment -> segment.timeline().equals(timeline))
+                .toList();
+        AtomicReference<@Nullable Instant> commit = new AtomicReference<>();
+        List<Path> read = new ArrayList<>();
+        for (WalSegmentName segment : newestFirst) {
+            // The last record may end in the segment that was read before.
+            read.add(0, requireNonNull(found.segments().get(segment)));
+            found.reader()
+                    .read(
+                            segment,
+                            read.subList(0, Math.min(2, read.size())),
+                            TimelineHistory.assumed(timeline),
+                            record -> {
+                                if (MainData.of(record) instanceof XactData.Commit one) {
+                                    commit.set(one.completion().time());
+                                }
+                            });
+            if (commit.get() != null) {
+                break;
+            }
+        }
+        found.used(
+                timeline, Files.getLastModifiedTime(read.get(read.size() - 1)).toInstant(), commit.get());
+    }
+}
