@@ -48,7 +48,8 @@ public final class OwnFiles {
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
-        own += SmallConfiguration.of(plan.request(), plan.survey(), plan.old().files())
+        own += SmallConfiguration.of(
+                        plan.request().destination(), plan.survey(), plan.old().files())
                 .size();
         return own;
     }
@@ -88,7 +89,7 @@ public final class OwnFiles {
             root.write(RestoredPaths.BRANCH, branch.content());
         }
         for (Map.Entry<FilePath, String> file : SmallConfiguration.of(
-                        plan.request(), plan.survey(), plan.old().files())
+                        plan.request().destination(), plan.survey(), plan.old().files())
                 .entrySet()) {
             root.write(file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));
         }
@@ -96,7 +97,9 @@ public final class OwnFiles {
                 RestoredPaths.REPLAYED_TABLESPACES,
                 ReplayedTablespaces.marker(plan).content());
         root.write(
-                plan.request().standby() == null ? RestoredPaths.RECOVERY_SIGNAL : RestoredPaths.STANDBY_SIGNAL,
+                plan.request().destination().standby() == null
+                        ? RestoredPaths.RECOVERY_SIGNAL
+                        : RestoredPaths.STANDBY_SIGNAL,
                 new byte[0]);
         return remarks;
     }

@@ -109,7 +109,7 @@ final class Restoration {
                 plan.backup(),
                 plan.places().root().toString(),
                 clock.instant().truncatedTo(ChronoUnit.MICROS),
-                plan.request().onto());
+                plan.request().destination().onto());
         this.directories = new RestoredDirectories(plan, marker);
         this.progress = progress;
         this.clock = clock;
@@ -125,7 +125,7 @@ final class Restoration {
         this.plainFiles = new PlainFiles(
                 backup.cluster().segmentSize(),
                 backup.redo(),
-                ReplayedTablespaces.inOwnWal(plan.request(), plan.survey()));
+                ReplayedTablespaces.inOwnWal(plan.request().destination(), plan.survey()));
         this.stopped = new StoppedCluster(plan, clock);
         this.restorer = new FileRestorer(
                 chunks,
@@ -182,7 +182,8 @@ final class Restoration {
             if (before == null) {
                 step(
                         DIRECTORIES,
-                        () -> moves = plan.old().makeRoom(plan.request(), plan.places(), clock.instant(), remarks));
+                        () -> moves = plan.old()
+                                .makeRoom(plan.request().destination(), plan.places(), clock.instant(), remarks));
                 if (plan.start() == DirectoryState.OTHER_BACKUP) {
                     removeOtherRestore();
                 }
@@ -256,7 +257,8 @@ final class Restoration {
     /** Checks the data directory again, because a user may have read the plan for an hour. */
     private DirectoryCheck requireAsPlanned() throws IOException {
         RestoreMarker own = before == null ? null : before.marker();
-        DirectoryCheck places = new DirectoryCheck(plan.request(), plan.draft().backup(), marker, own);
+        DirectoryCheck places =
+                new DirectoryCheck(plan.request().destination(), plan.draft().backup(), marker, own);
         if (places.inRoot(plan.places().root()) != plan.start()) {
             throw new RefusedForSafety("'" + plan.places().root() + "' has changed since the plan was made");
         }

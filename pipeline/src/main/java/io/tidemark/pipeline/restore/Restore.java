@@ -159,8 +159,8 @@ public final class Restore implements AutoCloseable {
         for (Offer offer : offers) {
             try {
                 Restorable.of(await(offer.opening())).stream()
-                        .filter(system ->
-                                request.system() == null || system.system().equals(request.system()))
+                        .filter(system -> request.goal().system() == null
+                                || system.system().equals(request.goal().system()))
                         .forEach(system -> labels.addAll(system.inventory().unexpired()));
             } catch (RuntimeException unusable) {
                 // This repository has no backup to offer, and the first error is the one to report.
@@ -172,7 +172,7 @@ public final class Restore implements AutoCloseable {
     /** @param before the marker that this restore has written with the plan of a repository that failed; null if nothing is written yet */
     private RestorePlan plan(
             RestoreRequest request, List<Offer> offers, SystemChoice systems, @Nullable RestoreMarker before) {
-        if (request.target() instanceof RecoveryTarget.Time target
+        if (request.goal().target() instanceof RecoveryTarget.Time target
                 && target.time().isAfter(clock.instant())) {
             throw new RefusedForSafety(
                     "the target, " + target.describe(ZoneId.systemDefault()) + ", is in the future: it is "
@@ -195,7 +195,7 @@ public final class Restore implements AutoCloseable {
                 Optional<RestorePlan> plan = attempt(() -> completion.complete(draft, drafts, failures), failures);
                 if (plan.isPresent()) {
                     if (failures.size() > withoutDraft) {
-                        DraftComparison.requireAsFar(request, draft, drafts.get(0), failures.get(withoutDraft));
+                        DraftComparison.requireAsFar(request.goal(), draft, drafts.get(0), failures.get(withoutDraft));
                     }
                     return plan.get();
                 }
@@ -240,7 +240,7 @@ public final class Restore implements AutoCloseable {
                     .ifPresent(drafts::add);
         }
         DraftComparison.sortBestFirst(drafts);
-        DraftComparison.requireNoneParallel(request, drafts);
+        DraftComparison.requireNoneParallel(request.goal(), drafts);
         // Only a required repository has every segment that PostgreSQL has archived.
         List<String> required = offers.stream()
                 .filter(offer -> offer.requirement() == Requirement.REQUIRED)
@@ -250,7 +250,7 @@ public final class Restore implements AutoCloseable {
                 && !drafts.isEmpty()
                 && drafts.stream()
                         .noneMatch(draft -> required.contains(draft.source().name()))) {
-            DraftComparison.requireComplete(request, drafts.get(0), failures.get(0));
+            DraftComparison.requireComplete(request.goal(), drafts.get(0), failures.get(0));
         }
         return drafts;
     }
@@ -360,7 +360,7 @@ public final class Restore implements AutoCloseable {
                     others,
                     new SystemChoice(),
                     before.marker());
-            DraftComparison.requireAsFar(lost.request(), next.draft(), lost.draft(), why);
+            DraftComparison.requireAsFar(lost.request().goal(), next.draft(), lost.draft(), why);
             return Optional.of(next);
         } catch (StoreException | TidemarkException | CryptoException failure) {
             String hint = failure instanceof TidemarkException ours

@@ -59,7 +59,7 @@ public final class StoppedCluster {
         KeptWal wal = plan.old().wal();
         // A disk of its own that the restored cluster does not use stays as it is.
         boolean cleared = old.startsWith(root) || old.equals(restored);
-        boolean replaysAll = plan.request().target().kind() == RecoveryTarget.Kind.LATEST
+        boolean replaysAll = plan.request().goal().target().kind() == RecoveryTarget.Kind.LATEST
                 && plan.draft().requiredEnd().isEmpty();
         List<Path> removed = new ArrayList<>(wal.leftOut());
         List<Path> overwritten = new ArrayList<>();

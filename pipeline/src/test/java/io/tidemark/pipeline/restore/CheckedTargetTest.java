@@ -12,12 +12,14 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Destination.Action;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,8 +114,9 @@ final class CheckedTargetTest {
         cluster.wal().commit(701, TWO.plusSeconds(120));
         archiveWithoutLastButOne();
         RestoreRequest exclusive = RestoreRequest.latest(scratch.resolve("data"))
-                .withTarget(new RecoveryTarget.Time(TWO))
-                .withInclusion(Inclusion.EXCLUSIVE);
+                .with(RecoveryGoal.LATEST
+                        .withTarget(new RecoveryTarget.Time(TWO))
+                        .withInclusion(Inclusion.EXCLUSIVE));
 
         assertThatThrownBy(() -> Running.plan(cluster.repository(), exclusive))
                 .isInstanceOf(IntegrityFailed.class)
@@ -316,7 +319,7 @@ final class CheckedTargetTest {
     private RestorePlan inPlace(Path data, RecoveryTarget target) {
         return Running.plan(
                 cluster.repository(),
-                Requests.withOnto(RestoreRequest.latest(data).withTarget(target), RestoreRequest.Onto.RENAMED_CLUSTER));
+                Requests.withOnto(RestoreRequest.latest(data).withTarget(target), Destination.Onto.RENAMED_CLUSTER));
     }
 
     private void assertRefused(RecoveryTarget target, String why, String hint) {

@@ -18,13 +18,13 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination.Action;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
+import io.tidemark.pipeline.restore.request.Destination.Onto;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Onto;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.testing.Fault;
@@ -349,10 +349,10 @@ final class DeltaTest {
                 Requests.withOnto(
                         Requests.of(
                                 target,
-                                request.target(),
-                                request.inclusion(),
-                                request.action(),
-                                request.lineage(),
+                                request.goal().target(),
+                                request.goal().inclusion(),
+                                request.destination().action(),
+                                request.destination().lineage(),
                                 null,
                                 null,
                                 null,

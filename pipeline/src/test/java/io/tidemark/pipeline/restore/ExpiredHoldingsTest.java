@@ -108,17 +108,17 @@ final class ExpiredHoldingsTest {
     private static RestoreRequest of(BackupLabel backup) {
         RestoreRequest latest = request();
         return Requests.of(
-                latest.directory(),
-                latest.target(),
-                latest.inclusion(),
-                latest.action(),
-                latest.lineage(),
+                latest.destination().directory(),
+                latest.goal().target(),
+                latest.goal().inclusion(),
+                latest.destination().action(),
+                latest.destination().lineage(),
                 null,
                 null,
                 backup,
                 null,
                 Map.of(),
-                latest.keys());
+                latest.destination().keys());
     }
 
     private RestorePlan plan(RestoreRequest request) {

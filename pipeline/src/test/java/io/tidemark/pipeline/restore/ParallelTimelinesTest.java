@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.testing.TestBackup;
 import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.MadeWal;
@@ -77,7 +78,7 @@ final class ParallelTimelinesTest {
                     .hasMessageContaining("timelines 1 and 2 were in use at the same time");
         }
         assertThat(timeline(latest().withTimeline(Wal.timeline(1)))).isEqualTo(1);
-        assertThat(timeline(Requests.withFollow(latest(), RestoreRequest.Follow.LATEST)))
+        assertThat(timeline(Requests.withFollow(latest(), RecoveryGoal.Follow.LATEST)))
                 .isEqualTo(2);
         assertThat(timeline(latest().withTarget(new RecoveryTarget.Time(BEGUN.minusSeconds(1)))))
                 .isEqualTo(1);

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.restore;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.testing.Backups;
 import io.tidemark.pipeline.catalog.testing.Wal;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.io.IOException;
@@ -78,9 +80,9 @@ public final class PresentCluster {
         return Requests.of(
                 data,
                 new RecoveryTarget.Latest(),
-                RestoreRequest.Inclusion.INCLUSIVE,
-                RestoreRequest.Action.PROMOTE,
-                RestoreRequest.Lineage.SAME_CLUSTER,
+                RecoveryGoal.Inclusion.INCLUSIVE,
+                Destination.Action.PROMOTE,
+                Destination.Lineage.SAME_CLUSTER,
                 null,
                 null,
                 null,

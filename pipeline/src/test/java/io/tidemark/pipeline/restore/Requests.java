@@ -4,8 +4,10 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Path;
@@ -20,9 +22,9 @@ public final class Requests {
     public static RestoreRequest of(
             Path directory,
             RecoveryTarget target,
-            RestoreRequest.Inclusion inclusion,
-            RestoreRequest.Action action,
-            RestoreRequest.Lineage lineage,
+            RecoveryGoal.Inclusion inclusion,
+            Destination.Action action,
+            Destination.Lineage lineage,
             @Nullable TimelineId timeline,
             @Nullable RecoveryTarget atLeast,
             @Nullable BackupLabel backup,
@@ -30,121 +32,64 @@ public final class Requests {
             Map<Path, Path> locations,
             KeyChoice keys) {
         return new RestoreRequest(
-                directory,
-                target,
-                inclusion,
-                action,
-                lineage,
-                timeline,
-                atLeast,
-                backup,
-                system,
-                locations,
-                List.of(),
-                keys,
-                RestoreRequest.Onto.NOTHING,
-                List.of(),
-                RestoreRequest.Follow.TARGET,
-                OldCluster.NOTHING_SAID);
+                new RecoveryGoal(
+                        target,
+                        inclusion,
+                        timeline,
+                        RecoveryGoal.Follow.TARGET,
+                        atLeast,
+                        backup,
+                        system,
+                        List.of(),
+                        List.of()),
+                new Destination(
+                        directory,
+                        locations,
+                        Destination.Onto.NOTHING,
+                        OldCluster.NOTHING_SAID,
+                        lineage,
+                        action,
+                        null,
+                        keys));
     }
 
     public static RestoreRequest withBranches(RestoreRequest request, List<BranchName> other) {
+        RecoveryGoal goal = request.goal();
         return new RestoreRequest(
-                request.directory(),
-                request.target(),
-                request.inclusion(),
-                request.action(),
-                request.lineage(),
-                request.timeline(),
-                request.atLeast(),
-                request.backup(),
-                request.system(),
-                request.locations(),
-                other,
-                request.keys(),
-                request.onto(),
-                request.databases(),
-                request.follow(),
-                request.old());
+                new RecoveryGoal(
+                        goal.target(),
+                        goal.inclusion(),
+                        goal.timeline(),
+                        goal.follow(),
+                        goal.atLeast(),
+                        goal.backup(),
+                        goal.system(),
+                        other,
+                        goal.databases()),
+                request.destination());
     }
 
     public static RestoreRequest withKeys(RestoreRequest request, KeyChoice other) {
-        return new RestoreRequest(
-                request.directory(),
-                request.target(),
-                request.inclusion(),
-                request.action(),
-                request.lineage(),
-                request.timeline(),
-                request.atLeast(),
-                request.backup(),
-                request.system(),
-                request.locations(),
-                request.branches(),
-                other,
-                request.onto(),
-                request.databases(),
-                request.follow(),
-                request.old());
+        return new RestoreRequest(request.goal(), request.destination().withKeys(other));
     }
 
-    public static RestoreRequest withOnto(RestoreRequest request, RestoreRequest.Onto other) {
-        return new RestoreRequest(
-                request.directory(),
-                request.target(),
-                request.inclusion(),
-                request.action(),
-                request.lineage(),
-                request.timeline(),
-                request.atLeast(),
-                request.backup(),
-                request.system(),
-                request.locations(),
-                request.branches(),
-                request.keys(),
-                other,
-                request.databases(),
-                request.follow(),
-                request.old());
+    public static RestoreRequest withOnto(RestoreRequest request, Destination.Onto other) {
+        return replacing(request, other, request.destination().old());
     }
 
-    public static RestoreRequest withFollow(RestoreRequest request, RestoreRequest.Follow other) {
-        return new RestoreRequest(
-                request.directory(),
-                request.target(),
-                request.inclusion(),
-                request.action(),
-                request.lineage(),
-                request.timeline(),
-                request.atLeast(),
-                request.backup(),
-                request.system(),
-                request.locations(),
-                request.branches(),
-                request.keys(),
-                request.onto(),
-                request.databases(),
-                other,
-                request.old());
+    public static RestoreRequest withFollow(RestoreRequest request, RecoveryGoal.Follow other) {
+        return new RestoreRequest(request.goal().withFollow(other), request.destination());
     }
 
     public static RestoreRequest withOld(RestoreRequest request, OldCluster other) {
+        return replacing(request, request.destination().onto(), other);
+    }
+
+    private static RestoreRequest replacing(RestoreRequest request, Destination.Onto onto, OldCluster old) {
+        Destination to = request.destination();
         return new RestoreRequest(
-                request.directory(),
-                request.target(),
-                request.inclusion(),
-                request.action(),
-                request.lineage(),
-                request.timeline(),
-                request.atLeast(),
-                request.backup(),
-                request.system(),
-                request.locations(),
-                request.branches(),
-                request.keys(),
-                request.onto(),
-                request.databases(),
-                request.follow(),
-                other);
+                request.goal(),
+                new Destination(
+                        to.directory(), to.locations(), onto, old, to.lineage(), to.action(), to.standby(), to.keys()));
     }
 }

@@ -20,12 +20,12 @@ import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.plan.PlanReport;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination.Action;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.sinks.ObjectName;
@@ -508,7 +508,7 @@ final class RestoreTest {
         RestoreRequest latest = RestoreRequest.latest(target);
         return Requests.of(
                 target,
-                latest.target(),
+                latest.goal().target(),
                 Inclusion.INCLUSIVE,
                 Action.PAUSE,
                 Lineage.COPY,

@@ -12,7 +12,9 @@ import io.tidemark.pipeline.catalog.testing.TestBackup;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.restore.plan.PlanText;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.tde.KeySources;
@@ -188,9 +190,9 @@ final class ScatteredKeysTest {
         return Requests.of(
                 bench.target(),
                 new RecoveryTarget.Latest(),
-                RestoreRequest.Inclusion.INCLUSIVE,
-                RestoreRequest.Action.PROMOTE,
-                RestoreRequest.Lineage.SAME_CLUSTER,
+                RecoveryGoal.Inclusion.INCLUSIVE,
+                Destination.Action.PROMOTE,
+                Destination.Lineage.SAME_CLUSTER,
                 null,
                 null,
                 null,

@@ -11,12 +11,13 @@ import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination.Action;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,7 +65,7 @@ final class TargetPlanTest {
         RestoreRequest late = RestoreRequest.latest(scratch.resolve("data"))
                 .withTarget(new RecoveryTarget.Time(TestRepository.ARCHIVED.plusSeconds(60)));
 
-        RestoreRequest old = Requests.withFollow(late, RestoreRequest.Follow.CURRENT);
+        RestoreRequest old = Requests.withFollow(late, RecoveryGoal.Follow.CURRENT);
 
         assertThatThrownBy(() -> Running.plan(repository, old))
                 .isInstanceOf(RefusedForSafety.class)

@@ -151,18 +151,19 @@ public final class ExtractCommand implements Verb {
     private static RestoreRequest inDatabase(ScratchOptions.Aim aim, Console console) {
         RestoreRequest request = aim.request();
         String found = aim.point() == null ? null : aim.point().removed().databaseName();
-        if (request.databases().isEmpty()) {
+        if (request.goal().databases().isEmpty()) {
             if (found != null) {
-                return request.with(List.of(found), request.keys());
+                return request.with(List.of(found), request.destination().keys());
             }
             console.remark("all databases are restored, to look for the table; --database NAME restores only one");
-        } else if (found != null && !request.databases().contains(found)) {
+        } else if (found != null && !request.goal().databases().contains(found)) {
             // The same name in another database may have met the same fate later. Then this moment would be too late.
             throw new RefusedForSafety(
                     "--before has found its statement in database " + found + ", and the table is in "
-                            + request.databases().get(0),
+                            + request.goal().databases().get(0),
                     "write the database before the name in --before too: "
-                            + request.databases().get(0) + ".SCHEMA.TABLE; or give the moment with --lsn or --time");
+                            + request.goal().databases().get(0)
+                            + ".SCHEMA.TABLE; or give the moment with --lsn or --time");
         }
         return request;
     }

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,7 +39,7 @@ final class OldClusterOptions {
             description = "With --database: restore over production even though the other databases lose their data.")
     boolean emptyOtherDatabases;
 
-    OldCluster said(Path workingDirectory, RestoreRequest.Onto onto, List<String> databases) {
+    OldCluster said(Path workingDirectory, Destination.Onto onto, List<String> databases) {
         Set<OldCluster.Consent> consents = EnumSet.noneOf(OldCluster.Consent.class);
         if (withoutOldWal) {
             consents.add(OldCluster.Consent.WITHOUT_OLD_WAL);
@@ -52,7 +52,7 @@ final class OldClusterOptions {
                     "--wal-from replays the old cluster's WAL, and --without-old-wal leaves it out",
                     "give one of them");
         }
-        if (!consents.isEmpty() && onto == RestoreRequest.Onto.NOTHING) {
+        if (!consents.isEmpty() && onto == Destination.Onto.NOTHING) {
             throw new UsageError(consents.iterator().next() + " has no meaning without --in-place or --delta");
         }
         if (emptyOtherDatabases) {

@@ -143,7 +143,7 @@ public final class RestoreCommand implements Verb {
             RestorePlan plan = operation.plan(
                     point == null ? following(context, operation, request) : RestoreOperation.before(point, request));
             // At the end of the WAL, the origin itself has the invalid database, and the plan only notes it.
-            if (!allowInvalidDatabase && plan.request().target().kind() != RecoveryTarget.Kind.LATEST) {
+            if (!allowInvalidDatabase && plan.request().goal().target().kind() != RecoveryTarget.Kind.LATEST) {
                 plan.draft().stop().requireValidDatabases();
             }
             TurningPointText before = point == null ? null : new TurningPointText(point);
@@ -181,12 +181,12 @@ public final class RestoreCommand implements Verb {
 
     private RestoreRequest following(CommandContext context, RestoreOperation operation, RestoreRequest request) {
         StandbyOptions.refuseIf(
-                request.standby() != null && context.asOf().isPresent(),
+                request.destination().standby() != null && context.asOf().isPresent(),
                 "--repository-as-of",
                 "a standby needs the WAL that comes later, and must archive once it is promoted");
-        String primary = request.standby() == null
+        String primary = request.destination().standby() == null
                 ? ""
-                : leader.isBlank() ? request.standby().primary() : leader;
+                : leader.isBlank() ? request.destination().standby().primary() : leader;
         return primary.isBlank()
                 ? request
                 : operation.following(
@@ -285,7 +285,9 @@ public final class RestoreCommand implements Verb {
             starting.lines(started).forEach(line -> report.println(Printable.of(line)));
         } else {
             report.println(Printable.of("next        start PostgreSQL, which "
-                    + (plan.request().standby() == null ? "recovers to the target:" : "stays a standby:")));
+                    + (plan.request().destination().standby() == null
+                            ? "recovers to the target:"
+                            : "stays a standby:")));
             report.println(Printable.of("            " + command));
         }
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.restore;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.time.TimeReader;
@@ -85,8 +86,8 @@ final class RestoreOptions {
         }
         RestoreRequest copy = target.request(workingDirectory, times);
         if (action != null
-                && action() != RestoreRequest.Action.PROMOTE
-                && copy.target().kind() == RecoveryTarget.Kind.LATEST) {
+                && action() != Destination.Action.PROMOTE
+                && copy.goal().target().kind() == RecoveryTarget.Kind.LATEST) {
             throw new UsageError(
                     "--action " + action
                             + " has no meaning without a target: PostgreSQL promotes at the end of the WAL",
@@ -94,22 +95,16 @@ final class RestoreOptions {
         }
         StandbyOptions.refuseIf(standby.standby && target.before != null, "--before", "a standby has no target");
         return standby.over(new RestoreRequest(
-                directory(workingDirectory, configured),
-                copy.target(),
-                copy.inclusion(),
-                action(),
-                sameCluster || inPlace ? RestoreRequest.Lineage.SAME_CLUSTER : RestoreRequest.Lineage.COPY,
-                copy.timeline(),
-                copy.atLeast(),
-                copy.backup(),
-                copy.system(),
-                locations(workingDirectory),
-                copy.branches(),
-                keys.choice(),
-                onto(),
-                databases,
-                copy.follow(),
-                oldCluster.said(workingDirectory, onto(), databases)));
+                copy.goal().withDatabases(databases),
+                new Destination(
+                        directory(workingDirectory, configured),
+                        locations(workingDirectory),
+                        onto(),
+                        oldCluster.said(workingDirectory, onto(), databases),
+                        sameCluster || inPlace ? Destination.Lineage.SAME_CLUSTER : Destination.Lineage.COPY,
+                        action(),
+                        null,
+                        keys.choice())));
     }
 
     /**
@@ -122,7 +117,7 @@ final class RestoreOptions {
     }
 
     private void requirePromotion() {
-        if (action() != RestoreRequest.Action.PROMOTE) {
+        if (action() != Destination.Action.PROMOTE) {
             throw new UsageError(
                     "--action " + action
                             + " cannot be used with --before: until the server is promoted, the statement's"
@@ -146,23 +141,23 @@ final class RestoreOptions {
         return configured;
     }
 
-    private RestoreRequest.Onto onto() {
+    private Destination.Onto onto() {
         if (inPlace && delta) {
             throw new UsageError(
                     "--in-place renames the directory that is there, and --delta writes over it",
                     "give one of them; --delta --same-cluster needs no room for two copies");
         }
         if (inPlace) {
-            return RestoreRequest.Onto.RENAMED_CLUSTER;
+            return Destination.Onto.RENAMED_CLUSTER;
         }
-        return delta ? RestoreRequest.Onto.STOPPED_CLUSTER : RestoreRequest.Onto.NOTHING;
+        return delta ? Destination.Onto.STOPPED_CLUSTER : Destination.Onto.NOTHING;
     }
 
-    private RestoreRequest.Action action() {
+    private Destination.Action action() {
         if (action == null) {
-            return RestoreRequest.Action.PROMOTE;
+            return Destination.Action.PROMOTE;
         }
-        for (RestoreRequest.Action known : RestoreRequest.Action.values()) {
+        for (Destination.Action known : Destination.Action.values()) {
             if (known.toString().equals(action)) {
                 return known;
             }

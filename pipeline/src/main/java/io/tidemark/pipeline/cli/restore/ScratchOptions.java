@@ -15,6 +15,7 @@ import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
@@ -146,8 +147,8 @@ final class ScratchOptions {
                     context.console().erase();
                     PrintStream out = context.console().report(Weight.GOOD);
                     out.println(Printable.of(
-                            "target      " + plan.request().target().describe(ZoneId.systemDefault())
-                                    + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE
+                            "target      " + plan.request().goal().target().describe(ZoneId.systemDefault())
+                                    + (plan.request().goal().inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE
                                             ? ", without it"
                                             : "")));
                     out.println("backup      " + plan.backup() + " from repository "

@@ -36,13 +36,16 @@ final class StandbyOptions {
             return request;
         }
         refuseIf(
-                request.target().kind() != RecoveryTarget.Kind.LATEST,
-                "--" + request.target().kind(),
+                request.goal().target().kind() != RecoveryTarget.Kind.LATEST,
+                "--" + request.goal().target().kind(),
                 "a standby has no target");
-        refuseIf(!request.databases().isEmpty(), "--database", "a standby has all databases");
-        refuseIf(request.old().walFrom() != null, "--wal-from", "a standby has only the commits of its primary");
+        refuseIf(!request.goal().databases().isEmpty(), "--database", "a standby has all databases");
         refuseIf(
-                request.keys().principalKey() != null,
+                request.destination().old().walFrom() != null,
+                "--wal-from",
+                "a standby has only the commits of its primary");
+        refuseIf(
+                request.destination().keys().principalKey() != null,
                 "--principal-key",
                 "the primary's rotations of its key reach a standby");
         return request.asStandby(new Standby(Objects.toString(primary, ""), Objects.toString(slot, "")));

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.start.Recovered;
 import io.tidemark.pipeline.restore.start.RecoveryWatch;
@@ -62,10 +63,10 @@ final class StartOptions {
             return null;
         }
         StandbyOptions.refuseIf(
-                request.standby() != null,
+                request.destination().standby() != null,
                 "--start",
                 "it waits for a target. The restore prints the command that starts the standby");
-        if (request.action() == RestoreRequest.Action.SHUTDOWN) {
+        if (request.destination().action() == Destination.Action.SHUTDOWN) {
             throw new UsageError(
                     "--start leaves the server running, and --action shutdown stops it", "give one of them");
         }

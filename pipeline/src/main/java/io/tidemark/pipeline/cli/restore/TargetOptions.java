@@ -8,8 +8,8 @@ import io.tidemark.pipeline.cli.text.TimelineOption;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
 import io.tidemark.pipeline.restore.request.BranchName;
-import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.restore.request.OldCluster;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.time.TimeReader;
@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -119,25 +118,24 @@ final class TargetOptions {
             throw new UsageError("--exclusive has no meaning with --before, which stops just before in any case");
         }
         return new RestoreRequest(
-                directory,
-                target(times),
-                exclusive ? RestoreRequest.Inclusion.EXCLUSIVE : RestoreRequest.Inclusion.INCLUSIVE,
-                RestoreRequest.Action.PROMOTE,
-                RestoreRequest.Lineage.COPY,
-                follow() != RestoreRequest.Follow.TARGET || timeline == null
-                        ? null
-                        : OptionText.parsed(
-                                "--timeline", timeline, text -> TimelineOption.parse(text, ", latest or current")),
-                atLeast == null ? null : atLeast(atLeast, times),
-                backup == null ? null : OptionText.parsed("--backup", backup, BackupLabel::new),
-                system == null ? null : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
-                Map.of(),
-                branches.stream().map(BranchName::parse).toList(),
-                KeyChoice.ORIGINS,
-                RestoreRequest.Onto.NOTHING,
-                List.of(),
-                follow(),
-                OldCluster.NOTHING_SAID);
+                new RecoveryGoal(
+                        target(times),
+                        exclusive ? RecoveryGoal.Inclusion.EXCLUSIVE : RecoveryGoal.Inclusion.INCLUSIVE,
+                        follow() != RecoveryGoal.Follow.TARGET || timeline == null
+                                ? null
+                                : OptionText.parsed(
+                                        "--timeline",
+                                        timeline,
+                                        text -> TimelineOption.parse(text, ", latest or current")),
+                        follow(),
+                        atLeast == null ? null : atLeast(atLeast, times),
+                        backup == null ? null : OptionText.parsed("--backup", backup, BackupLabel::new),
+                        system == null
+                                ? null
+                                : OptionText.parsed("--system-identifier", system, SystemIdentifier::parse),
+                        branches.stream().map(BranchName::parse).toList(),
+                        List.of()),
+                Destination.copy(directory));
     }
 
     /** Returns null without {@code --before}. The caller searches the WAL for the statement, and makes the position before it the target. */
@@ -150,12 +148,12 @@ final class TargetOptions {
         return since == null ? statement : statement.notBefore(times.read(since));
     }
 
-    private RestoreRequest.Follow follow() {
+    private RecoveryGoal.Follow follow() {
         String word = timeline == null ? "" : timeline.toLowerCase(Locale.ROOT);
         return switch (word) {
-            case "latest" -> RestoreRequest.Follow.LATEST;
-            case "current" -> RestoreRequest.Follow.CURRENT;
-            default -> RestoreRequest.Follow.TARGET;
+            case "latest" -> RecoveryGoal.Follow.LATEST;
+            case "current" -> RecoveryGoal.Follow.CURRENT;
+            default -> RecoveryGoal.Follow.TARGET;
         };
     }
 

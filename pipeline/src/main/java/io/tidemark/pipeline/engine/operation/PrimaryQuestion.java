@@ -10,6 +10,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.SystemIdentification;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -33,10 +34,10 @@ final class PrimaryQuestion {
                 context.postgres().connect(ConnectionSettings.of(words, System.getenv()), SessionMode.REPLICATION));
         try {
             SystemIdentification found = await(session.identifySystem());
-            RestoreRequest ofSystem = request.system() == null
+            RestoreRequest ofSystem = request.goal().system() == null
                     ? request.withSystem(new SystemIdentifier(found.systemIdentifier()))
                     : request;
-            return request.timeline() == null && request.follow() != RestoreRequest.Follow.CURRENT
+            return request.goal().timeline() == null && request.goal().follow() != RecoveryGoal.Follow.CURRENT
                     ? ofSystem.withTimeline(found.timeline())
                     : ofSystem;
         } finally {

@@ -33,6 +33,7 @@ import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
@@ -128,21 +129,26 @@ public final class RestoreOperation implements AutoCloseable {
     public static RestoreRequest before(TurningPoint point, RestoreRequest asked) {
         return asked.endingBefore(point.position())
                 .withSystem(point.system())
-                .withTimeline(asked.timeline() == null ? point.along() : asked.timeline());
+                .withTimeline(
+                        asked.goal().timeline() == null
+                                ? point.along()
+                                : asked.goal().timeline());
     }
 
     /** Returns the systems in which a statement is searched: production, and then those before it. */
     private List<SystemIdentifier> searchedSystems(RestoreRequest request) {
-        if (request.system() != null) {
-            return List.of(request.system());
+        if (request.goal().system() != null) {
+            return List.of(request.goal().system());
         }
         List<SystemLives> all = new ArrayList<>();
         for (Restore.Offer offer : offers()) {
             try {
                 SystemChoice.Listed listed = SystemChoice.Listed.of(await(offer.opening()));
                 for (Restorable system : listed.systems()) {
-                    if (request.backup() != null
-                            && system.inventory().manifests().containsKey(request.backup())) {
+                    if (request.goal().backup() != null
+                            && system.inventory()
+                                    .manifests()
+                                    .containsKey(request.goal().backup())) {
                         return List.of(system.system());
                     }
                 }
@@ -201,7 +207,8 @@ public final class RestoreOperation implements AutoCloseable {
         boolean hasRequired = sorted.get(0).requirement() == Requirement.REQUIRED;
         List<SystemIdentifier> systems = searchedSystems(request);
         TurningPointSearch.Along along = new TurningPointSearch.Along(
-                request.timeline(), request.timeline() != null || request.follow() == RestoreRequest.Follow.LATEST);
+                request.goal().timeline(),
+                request.goal().timeline() != null || request.goal().follow() == RecoveryGoal.Follow.LATEST);
         RuntimeException first = null;
         RefusedForSafety notThere = null;
         for (RepositorySettings settings : sorted) {

@@ -18,8 +18,8 @@ import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.history.StoredContent;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +42,7 @@ import reactor.core.publisher.Mono;
  */
 public final class BranchChoice {
     private final CatalogReader catalog;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
     private final Restorable system;
     private final Timelines timelines;
     private final TimelinePath path;
@@ -54,12 +54,12 @@ public final class BranchChoice {
 
     public BranchChoice(
             RestoreSource source,
-            RestoreRequest request,
+            RecoveryGoal goal,
             Restorable system,
             Timelines timelines,
             TargetChoice.Choice choice) {
         this.catalog = new CatalogReader(source);
-        this.request = request;
+        this.goal = goal;
         this.system = system;
         this.timelines = timelines;
         this.path = choice.path();
@@ -87,7 +87,7 @@ public final class BranchChoice {
     private WalBranch chosen(WalReach wal, Lsn target) {
         Lsn reached = wal.end(size);
         boolean continuesInOldClustersWal = !target.isBefore(reached)
-                && request.target().kind() != RecoveryTarget.Kind.LSN
+                && goal.target().kind() != RecoveryTarget.Kind.LSN
                 && file(reached).isPresent();
         Lsn until = continuesInOldClustersWal ? reached.plus(size.bytes()) : target;
         NavigableSet<Lsn> twice = segmentsWithRivals(until);
@@ -100,7 +100,7 @@ public final class BranchChoice {
         if (!named.isEmpty() || !twice.tailSet(from, true).isEmpty()) {
             return follow(wal, until, from, twice);
         }
-        if (twice.isEmpty() || request.target().kind() == RecoveryTarget.Kind.IMMEDIATE) {
+        if (twice.isEmpty() || goal.target().kind() == RecoveryTarget.Kind.IMMEDIATE) {
             return WalBranch.only(wal, List.of());
         }
         return isNewest(twice.last(), wal)
@@ -142,7 +142,7 @@ public final class BranchChoice {
 
     /** Returns the names of segments that the user has given with {@code --branch}, without those after the target. */
     private List<BranchName> asked(Lsn until) {
-        return request.branches().stream()
+        return goal.branches().stream()
                 .filter(name -> WalSegmentName.isName(name.file()))
                 .filter(name -> WalSegmentName.parse(name.file()).fits(size))
                 .filter(name -> WalSegmentName.parse(name.file()).start(size).isBefore(until))
@@ -192,7 +192,7 @@ public final class BranchChoice {
         for (int i = 0; i < levels.size(); i++) {
             join(tree, levels.get(i), i + 1 < levels.size() ? levels.get(i + 1) : null, twice);
         }
-        return new BranchDecision(backup, path, reading, tree, twice, asked(until), request.target()).decide(wal);
+        return new BranchDecision(backup, path, reading, tree, twice, asked(until), goal.target()).decide(wal);
     }
 
     /**

@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.directory;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -50,9 +50,9 @@ public final class SmallConfiguration {
     /**
      * Returns the files to write. Empty if the backup has a {@code postgresql.conf}, or if the server takes its origin's place.
      */
-    public static Map<FilePath, String> of(RestoreRequest request, ManifestSurvey survey, KeptFiles kept) {
+    public static Map<FilePath, String> of(Destination destination, ManifestSurvey survey, KeptFiles kept) {
         Map<FilePath, String> files = new LinkedHashMap<>();
-        if (request.lineage() == RestoreRequest.Lineage.COPY
+        if (destination.lineage() == Destination.Lineage.COPY
                 && !survey.configurationNames().contains(RestoredPaths.CONF)
                 && !kept.has(RestoredPaths.CONF)) {
             contents(System.getProperty("user.name"), DEBIAN_SOCKETS).forEach((name, content) -> {

@@ -8,8 +8,8 @@ import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.ServerSigns;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -83,7 +83,7 @@ public final class TargetDirectory {
         return marker.get().isOf(ours) ? DirectoryState.INTERRUPTED : DirectoryState.OTHER_BACKUP;
     }
 
-    private static String begun(RestoreRequest.Onto onto) {
+    private static String begun(Destination.Onto onto) {
         return switch (onto) {
             case NOTHING -> "without --delta and --in-place";
             case STOPPED_CLUSTER -> "with --delta";

@@ -24,7 +24,7 @@ import io.tidemark.pipeline.restore.history.CatalogReader;
 import io.tidemark.pipeline.restore.history.HistoryChoice;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.log.WalAsFound;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,15 +43,15 @@ final class ClusterReader {
     private static final int OPEN_AT_ONCE = 4;
 
     private final RestoreSource source;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
 
     private final HistoryChoice histories;
     private final List<String> notes = new ArrayList<>();
     private final List<TidemarkException> unusable = new ArrayList<>();
 
-    ClusterReader(RestoreSource source, RestoreRequest request, HistoryChoice histories) {
+    ClusterReader(RestoreSource source, RecoveryGoal goal, HistoryChoice histories) {
         this.source = source;
-        this.request = request;
+        this.goal = goal;
 
         this.histories = histories;
     }
@@ -115,8 +115,8 @@ final class ClusterReader {
     }
 
     private Restorable systemOf(List<Restorable> systems) {
-        SystemIdentifier asked = request.system();
-        BackupLabel label = request.backup();
+        SystemIdentifier asked = goal.system();
+        BackupLabel label = goal.backup();
         List<Restorable> fitting = systems.stream()
                 .filter(system -> !system.inventory().manifests().isEmpty())
                 .filter(system -> asked == null || system.system().equals(asked))
@@ -151,7 +151,7 @@ final class ClusterReader {
     }
 
     private Flux<Header> headers(Restorable system) {
-        BackupLabel asked = request.backup();
+        BackupLabel asked = goal.backup();
         BackupHeads heads = system.inventory().heads();
         return Flux.fromIterable(system.inventory().manifests().keySet())
                 .filter(label -> asked == null ? !hasExpired(system, label) : label.equals(asked))
@@ -187,7 +187,7 @@ final class ClusterReader {
      */
     private Mono<Header> header(BackupHeads heads, BackupLabel label) {
         Mono<Header> header = Mono.fromSupplier(() -> heads.first(label)).flatMap(first -> header(label, first));
-        if (request.backup() != null) {
+        if (goal.backup() != null) {
             return header;
         }
         return header.onErrorResume(TidemarkException.class, e -> switch (e.kind()) {
@@ -212,7 +212,7 @@ final class ClusterReader {
         if (first instanceof Header header) {
             return CatalogReader.requireLabel(label, header);
         }
-        return request.backup() == null
+        return goal.backup() == null
                 ? Mono.empty()
                 : Mono.error(new RefusedForSafety("backup " + label + " was abandoned: there is nothing to restore"));
     }

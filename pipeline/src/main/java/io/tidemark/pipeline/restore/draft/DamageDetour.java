@@ -13,8 +13,8 @@ import io.tidemark.pipeline.catalog.recovery.BranchUndecided;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.WalReader;
 import io.tidemark.sinks.ObjectMissing;
@@ -27,7 +27,7 @@ import reactor.core.publisher.Flux;
  * Keeps a plan away from the damage that its repository remembers. A record alone never refuses a restore, because it may be out of
  * date: a corrupt backup is still tried if there is no other, and damaged WAL is read again first.
  */
-public record DamageDetour(RestoreRequest request, Draft draft) {
+public record DamageDetour(RecoveryGoal goal, Draft draft) {
     /**
      * Returns a draft with an earlier backup if the chosen one is corrupt and the result is the same. With {@code --immediate} it
      * would not be the same.
@@ -42,7 +42,7 @@ public record DamageDetour(RestoreRequest request, Draft draft) {
         }
         String corrupt = "backup " + draft.backup().label() + " is damaged (" + damage.why() + ")";
         List<Header> sound = known.sound(backups);
-        if (!sound.isEmpty() && request.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
+        if (!sound.isEmpty() && goal.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
             try {
                 Draft other = planning.apply(sound);
                 if (other.path().equals(draft.path())
@@ -106,6 +106,6 @@ public record DamageDetour(RestoreRequest request, Draft draft) {
                 .map(end -> end.recordsEnd().isValid() ? end.recordsEnd() : end.at())
                 .filter(end -> end.isBefore(draft.replayEnd())
                         && !end.isBefore(draft.backup().redo()))
-                .ifPresent(end -> new DamagedRecord(draft, end).requireTarget(request));
+                .ifPresent(end -> new DamagedRecord(draft, end).requireTarget(goal));
     }
 }

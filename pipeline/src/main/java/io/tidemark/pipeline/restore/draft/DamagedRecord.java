@@ -11,8 +11,8 @@ import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.rmgr.RecordTime;
 import java.time.Instant;
@@ -41,9 +41,9 @@ public final class DamagedRecord {
      * Fails with {@link IntegrityFailed} if the target lies after the damaged record. The error names the last transaction that
      * can be reached.
      */
-    public void requireTarget(RestoreRequest request) {
+    public void requireTarget(RecoveryGoal goal) {
         List<LastTransaction.End> ends = endsInSegment();
-        if (!isReachedBefore(request, ends)) {
+        if (!isReachedBefore(goal, ends)) {
             throw refused(
                     ends.isEmpty()
                             ? new LastTransaction(log, draft.backup(), segment).find()
@@ -71,11 +71,11 @@ public final class DamagedRecord {
      * Returns whether recovery to a time ends before the damage: PostgreSQL ends it at the first later transaction. Other
      * targets that lie before the damage are found without this.
      */
-    private boolean isReachedBefore(RestoreRequest request, List<LastTransaction.End> ends) {
-        if (!(request.target() instanceof RecoveryTarget.Time target)) {
+    private boolean isReachedBefore(RecoveryGoal goal, List<LastTransaction.End> ends) {
+        if (!(goal.target() instanceof RecoveryTarget.Time target)) {
             return false;
         }
-        Instant passed = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE
+        Instant passed = goal.inclusion() == RecoveryGoal.Inclusion.INCLUSIVE
                 ? target.time()
                 : target.time().minusNanos(1);
         return ends.stream().anyMatch(end -> end.time().isAfter(passed))

@@ -6,8 +6,8 @@ import io.tidemark.pipeline.catalog.recovery.TimelineStart;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -38,11 +38,11 @@ public final class DraftComparison {
      *
      * @param drafts the best one first
      */
-    public static void requireNoneParallel(RestoreRequest request, List<Draft> drafts) {
+    public static void requireNoneParallel(RecoveryGoal goal, List<Draft> drafts) {
         if (drafts.size() < 2
-                || request.timeline() != null
-                || request.follow() != RestoreRequest.Follow.TARGET
-                || !isLatest(request) && request.target().kind() != RecoveryTarget.Kind.TIME) {
+                || goal.timeline() != null
+                || goal.follow() != RecoveryGoal.Follow.TARGET
+                || !isLatest(goal) && goal.target().kind() != RecoveryTarget.Kind.TIME) {
             return;
         }
         Draft best = drafts.get(0);
@@ -80,9 +80,9 @@ public final class DraftComparison {
      *
      * @param why why the better repository cannot be used
      */
-    public static void requireAsFar(RestoreRequest request, Draft used, Draft better, Throwable why) {
+    public static void requireAsFar(RecoveryGoal goal, Draft used, Draft better, Throwable why) {
         boolean asFar = used.passesEndOf(better) && !used.end().isBefore(better.end());
-        if (isLatest(request) && !asFar) {
+        if (isLatest(goal) && !asFar) {
             throw refusal(
                     used,
                     "its WAL ends at " + used.end() + ", and that of \""
@@ -97,8 +97,8 @@ public final class DraftComparison {
      *
      * @param why why a required repository cannot be used
      */
-    public static void requireComplete(RestoreRequest request, Draft optional, Throwable why) {
-        if (isLatest(request)
+    public static void requireComplete(RecoveryGoal goal, Draft optional, Throwable why) {
+        if (isLatest(goal)
                 && optional.system()
                         .unarchived()
                         .lastWrite(optional.wal().through())
@@ -112,8 +112,8 @@ public final class DraftComparison {
         }
     }
 
-    private static boolean isLatest(RestoreRequest request) {
-        return request.target().kind() == RecoveryTarget.Kind.LATEST;
+    private static boolean isLatest(RecoveryGoal goal) {
+        return goal.target().kind() == RecoveryTarget.Kind.LATEST;
     }
 
     private static RefusedForSafety refusal(Draft used, String lag, Throwable why) {

@@ -18,8 +18,8 @@ import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.history.Restorable;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,18 +39,18 @@ final class LeftOutCommits {
     private final StoredSegments segments;
     private final Restorable system;
     private final Timelines timelines;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
 
-    LeftOutCommits(RestoreSource source, Restorable system, Timelines timelines, RestoreRequest request) {
+    LeftOutCommits(RestoreSource source, Restorable system, Timelines timelines, RecoveryGoal goal) {
         this.segments = new StoredSegments(source.objects(), system.system());
         this.system = system;
         this.timelines = timelines;
-        this.request = request;
+        this.goal = goal;
     }
 
     /** @throws BranchUndecided if the cluster had commits at the target's time that this path lacks, or may have had */
     void requireNone(TimelinePath path) {
-        if (!(request.target() instanceof RecoveryTarget.Time target)) {
+        if (!(goal.target() instanceof RecoveryTarget.Time target)) {
             return;
         }
         for (TimelinePath.Leg leg : path.legs().subList(0, path.legs().size() - 1)) {
@@ -74,7 +74,7 @@ final class LeftOutCommits {
         system.unarchived().partial(last).ifPresent(contents::add);
         for (Flux<ByteBuf> content : contents) {
             Optional<String> sign = awaitOptional(Commits.first(last, timelines.size(), content, branch)
-                    .filter(time -> request.inclusion() == RestoreRequest.Inclusion.EXCLUSIVE
+                    .filter(time -> goal.inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE
                             ? time.isBefore(target)
                             : !time.isAfter(target))
                     .map(time -> "has a commit of " + TargetTime.setting(time))

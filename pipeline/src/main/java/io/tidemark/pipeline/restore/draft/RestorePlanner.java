@@ -31,6 +31,8 @@ import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.log.WalProof;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -64,7 +66,8 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class RestorePlanner {
     private final RestoreSource source;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
+    private final Destination destination;
     private final PrincipalKeys principals;
     private final OldKeys oldKeys;
     private final HistoryChoice histories;
@@ -90,10 +93,11 @@ public final class RestorePlanner {
         this.oldKeys = oldKeys;
         this.elsewhere = elsewhere;
         this.source = source;
-        this.request = request;
+        this.goal = request.goal();
+        this.destination = request.destination();
         this.principals = principals;
-        this.histories = new HistoryChoice(source, request);
-        this.reader = new ClusterReader(source, request, histories);
+        this.histories = new HistoryChoice(source, goal);
+        this.reader = new ClusterReader(source, goal, histories);
     }
 
     /** Reads the repository and writes nothing. Fails as {@code Restore.plan} says. */
@@ -110,23 +114,23 @@ public final class RestorePlanner {
         asFound.look(stored.system().asFound(), first, stored.segmentSize());
         stored.countOtherForms(asFound);
         StoredCluster cluster = withExactStarts(withOldWal(stored));
-        return new DamageDetour(request, draft(cluster, asFound))
+        return new DamageDetour(goal, draft(cluster, asFound))
                 .avoiding(cluster.backups(), sound -> draft(cluster.withBackups(sound), asFound));
     }
 
     private Draft draft(StoredCluster cluster, WalAsFound asFound) {
         return timelineOfTransaction(cluster)
-                .map(only -> chooseAndCheck(
-                        cluster, request.withTimeline(only), "the one that has the transaction", asFound))
-                .orElseGet(() -> chooseAndCheck(cluster, request, null, asFound));
+                .map(only ->
+                        chooseAndCheck(cluster, goal.withTimeline(only), "the one that has the transaction", asFound))
+                .orElseGet(() -> chooseAndCheck(cluster, goal, null, asFound));
     }
 
     /** Searches a transaction on each timeline that may have it, and returns the only one that does. Empty for other targets. */
     private Optional<TimelineId> timelineOfTransaction(StoredCluster cluster) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
-        List<TransactionPlace> places = new TargetChoice(timelines, cluster.backups(), request)
+        List<TransactionPlace> places = new TargetChoice(timelines, cluster.backups(), goal)
                 .searchedForTransaction().stream()
-                        .map(timeline -> TransactionPlace.on(timeline, source, request, cluster))
+                        .map(timeline -> TransactionPlace.on(timeline, source, goal, cluster))
                         .toList();
         return places.isEmpty() ? Optional.empty() : TransactionPlace.only(places);
     }
@@ -135,7 +139,7 @@ public final class RestorePlanner {
     private StoredCluster withOldWal(StoredCluster cluster) {
         Header newest = cluster.backups().get(cluster.backups().size() - 1);
         UnarchivedWal found =
-                new WalSurvey(request, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
+                new WalSurvey(destination, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
         cluster.system().add(found, cluster.segmentSize());
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.putAll(found.timelines());
@@ -157,7 +161,7 @@ public final class RestorePlanner {
      * late, and then the target still belongs to this timeline.
      */
     private StoredCluster withExactStarts(StoredCluster cluster) {
-        if (!(request.target() instanceof RecoveryTarget.Time target)) {
+        if (!(goal.target() instanceof RecoveryTarget.Time target)) {
             return cluster;
         }
         TimelineStart start =
@@ -171,11 +175,10 @@ public final class RestorePlanner {
     /**
      * Chooses backup, timelines and WAL, and checks that they lead to the target.
      *
-     * @param aimed the request. Its target is a position if a transaction or a restore point was found in the WAL
+     * @param aimed the goal. Its target is a position if a transaction or a restore point was found in the WAL
      * @param why why the timeline in {@code aimed} was chosen; null if no timeline was chosen yet
      */
-    private Draft chooseAndCheck(
-            StoredCluster cluster, RestoreRequest aimed, @Nullable String why, WalAsFound asFound) {
+    private Draft chooseAndCheck(StoredCluster cluster, RecoveryGoal aimed, @Nullable String why, WalAsFound asFound) {
         Timelines timelines = cluster.timelines().withAbandoned(marks.abandoned());
         TargetChoice choosing = new TargetChoice(timelines, cluster.backups(), aimed);
         TargetChoice.Choice chosen = choosing.choose();
@@ -220,7 +223,7 @@ public final class RestorePlanner {
             return draft;
         }
         // Aim at the mark itself, which the next search then finds again and stops before.
-        RestoreRequest atMark = aimedAt(instead, draft.choice()).withInclusion(RestoreRequest.Inclusion.INCLUSIVE);
+        RecoveryGoal atMark = aimedAt(instead, draft.choice()).withInclusion(RecoveryGoal.Inclusion.INCLUSIVE);
         try {
             return chooseAndCheck(cluster, atMark, draft.choice().why(), draft.asFound());
         } catch (RefusedForSafety noEarlierBackup) {
@@ -228,8 +231,8 @@ public final class RestorePlanner {
         }
     }
 
-    private RestoreRequest aimedAt(Lsn position, TargetChoice.Choice choice) {
-        return request.withTarget(new RecoveryTarget.Position(position))
+    private RecoveryGoal aimedAt(Lsn position, TargetChoice.Choice choice) {
+        return goal.withTarget(new RecoveryTarget.Position(position))
                 .withTimeline(choice.path().timeline());
     }
 
@@ -266,13 +269,13 @@ public final class RestorePlanner {
     private Draft withoutBackup(
             StoredCluster cluster,
             Header backup,
-            RestoreRequest aimed,
+            RecoveryGoal aimed,
             @Nullable String why,
             WalAsFound asFound,
             BackupElsewhere elsewhere) {
         List<Header> others =
                 cluster.backups().stream().filter(one -> !one.equals(backup)).toList();
-        if (request.backup() != null || others.isEmpty()) {
+        if (goal.backup() != null || others.isEmpty()) {
             throw new RefusedForSafety(
                     elsewhere.getMessage() + "; the target is on the other branch",
                     "choose an earlier backup, or the backup's own branch: --branch");
@@ -291,7 +294,7 @@ public final class RestorePlanner {
     /** Checks that recovery can reach the target: no WAL is missing on the way, and encrypted segments can be opened. */
     private Draft checked(
             StoredCluster cluster,
-            RestoreRequest aimed,
+            RecoveryGoal aimed,
             Timelines timelines,
             TargetChoice.Choice choice,
             WalBranch branch,
@@ -307,24 +310,24 @@ public final class RestorePlanner {
         LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);
         proof.requireWithoutGap(proof.needsLastTransaction() ? last.known().orElse(null) : null);
         proof.requireAtLeast(
-                request.atLeast() instanceof RecoveryTarget.Time
+                goal.atLeast() instanceof RecoveryTarget.Time
                         ? last.knownUntil().orElse(null)
                         : null);
         StopSearch search = new StopSearch(log(cluster, choice, branch), aimed, choice.backup(), end);
         LastSegment newest = new LastSegment.Reader(source, cluster.system(), cluster.segmentSize(), branch, asFound)
-                .read(choice.path(), request.target());
+                .read(choice.path(), goal.target());
         CorruptSegment corrupt = newest.corrupt();
         if (corrupt != null
                 && search.find().replayEnd(end).isAfter(corrupt.segment().start(cluster.segmentSize()))) {
             throw corrupt.refusal(log(cluster, choice, branch), choice.backup());
         }
-        Instant complete = last.completeUntil(request.target(), newest.completeUntil());
+        Instant complete = last.completeUntil(goal.target(), newest.completeUntil());
         List<TimelineId> forks = timelines
                 .forksOf(choice.path())
                 .map(TimelinePath::timeline)
                 .filter(fork -> !timelines.isAbandoned(fork))
                 .toList();
-        proof.requireTarget(complete, last.nearest(request.target(), complete), choice.path(), forks);
+        proof.requireTarget(complete, last.nearest(goal.target(), complete), choice.path(), forks);
         List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
         asFound.requireOpen(closed);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));

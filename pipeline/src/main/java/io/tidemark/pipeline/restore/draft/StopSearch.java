@@ -9,8 +9,8 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.log.RecoveryStop;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.StopReading;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,19 +29,19 @@ public final class StopSearch {
     private static final int CHECKPOINTS = 3;
 
     private final ReplayedLog log;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
     private final Header backup;
     private final Lsn first;
     private final Lsn end;
     private final int size;
 
     /**
-     * @param request its target is a position if it was a transaction or a restore point that the archive has
+     * @param goal its target is a position if it was a transaction or a restore point that the archive has
      * @param end the end of the archived WAL
      */
-    public StopSearch(ReplayedLog log, RestoreRequest request, Header backup, Lsn end) {
+    public StopSearch(ReplayedLog log, RecoveryGoal goal, Header backup, Lsn end) {
         this.log = log;
-        this.request = request;
+        this.goal = goal;
         this.backup = backup;
         this.end = end;
         this.size = log.segmentSize().bytes();
@@ -67,8 +67,8 @@ public final class StopSearch {
     /** Returns a position in the segment in which recovery stops. Empty if it goes on to the end. */
     private Optional<Lsn> target() {
         StopReading reading = reading();
-        return switch (request.target().kind()) {
-            case LSN -> Optional.of(((RecoveryTarget.Position) request.target()).lsn());
+        return switch (goal.target().kind()) {
+            case LSN -> Optional.of(((RecoveryTarget.Position) goal.target()).lsn());
             case IMMEDIATE -> Optional.of(backup.stop().lsn());
             case TIME ->
                 firstStart(log.search(
@@ -136,7 +136,7 @@ public final class StopSearch {
     }
 
     private StopReading reading() {
-        return new StopReading(request, backup.stop().lsn());
+        return new StopReading(goal, backup.stop().lsn());
     }
 
     private Lsn before(Lsn segment, int segments) {

@@ -101,7 +101,7 @@ public final class SystemChoice {
         });
         if (production.systems().size() < 2) {
             // Other systems may have left manifests of backups that were given up.
-            if (request.system() == null
+            if (request.goal().system() == null
                     && production.current() != null
                     && inventories(listed).map(Inventory::system).distinct().count() > 1) {
                 chosen = production.current().system();
@@ -123,16 +123,17 @@ public final class SystemChoice {
             List<Listed> listed,
             Drafting drafting,
             List<RuntimeException> failures) {
-        RecoveryTarget.Kind kind = request.target().kind();
-        if (request.system() != null) {
-            chosen = request.system();
-        } else if (request.backup() != null) {
+        RecoveryTarget.Kind kind = request.goal().target().kind();
+        if (request.goal().system() != null) {
+            chosen = request.goal().system();
+        } else if (request.goal().backup() != null) {
             chosen = inventories(listed)
-                    .filter(system -> system.manifests().containsKey(request.backup()))
+                    .filter(system ->
+                            system.manifests().containsKey(request.goal().backup()))
                     .map(Inventory::system)
                     .findFirst()
                     .orElse(null);
-        } else if (request.target() instanceof RecoveryTarget.Time target) {
+        } else if (request.goal().target() instanceof RecoveryTarget.Time target) {
             chosen = at(target.time(), production);
         } else if (kind == RecoveryTarget.Kind.LATEST
                 || kind == RecoveryTarget.Kind.IMMEDIATE
@@ -176,7 +177,8 @@ public final class SystemChoice {
                                         !failures.contains(failure) && !(failure instanceof RefusedForSafety))
                         || inventories(listed)
                                 .filter(system -> production.is(system.system()))
-                                .anyMatch(system -> hasRestorePoint(system, request.target())));
+                                .anyMatch(system ->
+                                        hasRestorePoint(system, request.goal().target())));
         for (SystemLife earlier : mayHaveIt ? List.<SystemLife>of() : production.predecessors()) {
             List<RuntimeException> others = new ArrayList<>(failures);
             List<Draft> drafts = drafting.drafts(request.withSystem(earlier.system()), others);
@@ -186,7 +188,7 @@ public final class SystemChoice {
             // After a dump and restore, positions and transactions are counted anew. Production may have the same one
             // in WAL that is not archived yet.
             if (!found.isEmpty()
-                    || request.target().kind() != RecoveryTarget.Kind.NAME
+                    || request.goal().target().kind() != RecoveryTarget.Kind.NAME
                             && current.stored() != null
                             && drafts.get(0).until().isAfter(current.stored().firstWal())) {
                 throw several("may have the target", production);

@@ -14,7 +14,7 @@ import io.tidemark.pipeline.restore.branch.WalBranch;
 import io.tidemark.pipeline.restore.history.TargetChoice;
 import io.tidemark.pipeline.restore.log.ReplayedLog;
 import io.tidemark.pipeline.restore.log.TargetSearch;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +37,8 @@ record TransactionPlace(
 
     /** Searches the request's transaction on the way to one timeline. */
     static TransactionPlace on(
-            TimelineId timeline, RestoreSource source, RestoreRequest request, ClusterReader.StoredCluster cluster) {
-        RestoreRequest along = request.withTimeline(timeline);
+            TimelineId timeline, RestoreSource source, RecoveryGoal goal, ClusterReader.StoredCluster cluster) {
+        RecoveryGoal along = goal.withTimeline(timeline);
         Timelines timelines = cluster.timelines();
         TargetChoice.Choice choice = new TargetChoice(timelines, cluster.backups(), along).choose();
         TimelinePath path = choice.path();
@@ -49,7 +49,7 @@ record TransactionPlace(
             ReplayedLog log = new ReplayedLog(source, cluster.system(), timelines.size(), path, branch);
             Lsn commit = new TargetSearch(
                             log, cluster.redosOn(path), branch.wal().end(timelines.size()))
-                    .find(request.target())
+                    .find(goal.target())
                     .orElse(null);
             if (commit != null) {
                 return new TransactionPlace(

@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.catalog.text.UtcTime;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param directory the data directory of the restore. Markers in tablespaces name it too
  * @param onto what the restore found there. With {@code --delta}, WAL of the stopped cluster may lie among the restored files
  */
-public record RestoreMarker(BackupLabel label, String directory, Instant started, RestoreRequest.Onto onto) {
+public record RestoreMarker(BackupLabel label, String directory, Instant started, Destination.Onto onto) {
     public static final String NAME = "tidemark.restore";
     private static final int MAX_BYTES = 64 << 10;
 
@@ -62,11 +62,11 @@ public record RestoreMarker(BackupLabel label, String directory, Instant started
         }
     }
 
-    private static RestoreRequest.Onto onto(JsonFields fields) {
+    private static Destination.Onto onto(JsonFields fields) {
         if (fields.has("delta")) {
-            return RestoreRequest.Onto.STOPPED_CLUSTER;
+            return Destination.Onto.STOPPED_CLUSTER;
         }
-        return fields.has("inPlace") ? RestoreRequest.Onto.RENAMED_CLUSTER : RestoreRequest.Onto.NOTHING;
+        return fields.has("inPlace") ? Destination.Onto.RENAMED_CLUSTER : Destination.Onto.NOTHING;
     }
 
     /** Returns whether the other marker is for the same backup and the same data directory. */

@@ -8,7 +8,7 @@ import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +24,14 @@ import reactor.core.publisher.Mono;
  */
 public final class HistoryChoice {
     private final RestoreSource source;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
 
     private final Map<TimelineId, List<StoredContent>> undecided = new TreeMap<>();
     private final Map<TimelineId, StoredContent> chosen = new TreeMap<>();
 
-    public HistoryChoice(RestoreSource source, RestoreRequest request) {
+    public HistoryChoice(RestoreSource source, RecoveryGoal goal) {
         this.source = source;
-        this.request = request;
+        this.goal = goal;
     }
 
     /** Reads the history file that the user has chosen, or else the one that was stored first. */
@@ -51,7 +51,7 @@ public final class HistoryChoice {
 
     private Mono<StoredHistory> history(Restorable system, TimelineId timeline, List<StoredContent> contents) {
         Optional<StoredContent> asked = contents.stream()
-                .filter(content -> request.branches().stream().anyMatch(content::isNamed))
+                .filter(content -> goal.branches().stream().anyMatch(content::isNamed))
                 .findFirst();
         synchronized (this) {
             if (asked.isPresent()) {

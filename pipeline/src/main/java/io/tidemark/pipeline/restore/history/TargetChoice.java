@@ -12,8 +12,8 @@ import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,17 +32,17 @@ import java.util.stream.Stream;
 public final class TargetChoice {
     private final Timelines timelines;
     private final List<Header> backups;
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
     private final RecoveryModel model;
 
     /** @param why why this timeline was chosen; the plan prints it */
     public record Choice(Header backup, TimelinePath path, String why) {}
 
     /** @param backups the backups that may be used; only one if the user has named it */
-    public TargetChoice(Timelines timelines, List<Header> backups, RestoreRequest request) {
+    public TargetChoice(Timelines timelines, List<Header> backups, RecoveryGoal goal) {
         this.timelines = timelines;
         this.backups = List.copyOf(backups);
-        this.request = request;
+        this.goal = goal;
         this.model = new RecoveryModel(timelines, backups);
     }
 
@@ -53,14 +53,14 @@ public final class TargetChoice {
      * @throws IntegrityFailed if a history file is missing
      */
     public Choice choose() {
-        TimelineId asked = request.timeline();
+        TimelineId asked = goal.timeline();
         if (asked != null) {
             TimelinePath path = timelines.path(asked).orElseThrow(() -> model.missingHistory(asked));
             return newestOn(path)
                     .map(backup -> new Choice(backup, path, "as asked"))
                     .orElseThrow(() -> noBackup(List.of(path)));
         }
-        Choice choice = switch (request.follow()) {
+        Choice choice = switch (goal.follow()) {
             case LATEST -> first(all(), "the newest that can be reached from a backup, as asked");
             case CURRENT -> ownTimeline();
             case TARGET -> ofTarget();
@@ -70,15 +70,15 @@ public final class TargetChoice {
     }
 
     private Choice ofTarget() {
-        return switch (request.target().kind()) {
+        return switch (goal.target().kind()) {
             case LATEST, NAME ->
                 first(
-                        request.backup() == null ? List.of(model.newest()) : all(),
+                        goal.backup() == null ? List.of(model.newest()) : all(),
                         "the newest that can be reached from a backup");
             case XID -> requireNoOtherTimeline(first(all(), "the only one that has WAL of its own at its end"));
             case IMMEDIATE -> ownTimeline();
-            case TIME -> inUseAt(((RecoveryTarget.Time) request.target()).time());
-            case LSN -> holding(((RecoveryTarget.Position) request.target()).lsn());
+            case TIME -> inUseAt(((RecoveryTarget.Time) goal.target()).time());
+            case LSN -> holding(((RecoveryTarget.Position) goal.target()).lsn());
         };
     }
 
@@ -118,7 +118,7 @@ public final class TargetChoice {
                 .toList();
         List<TimelinePath> wanted =
                 paths.stream().filter(path -> !leftOut.test(path.timeline())).toList();
-        return request.backup() != null
+        return goal.backup() != null
                         && wanted.stream().allMatch(path -> newestOn(path).isEmpty())
                 ? paths
                 : wanted;
@@ -129,16 +129,16 @@ public final class TargetChoice {
      * use at the same time; see {@link ParallelTimelines}.
      */
     public Optional<TimelinePath> presumed(Choice choice) {
-        if (request.timeline() != null || request.follow() == RestoreRequest.Follow.LATEST) {
+        if (goal.timeline() != null || goal.follow() == RecoveryGoal.Follow.LATEST) {
             return Optional.empty();
         }
-        RecoveryTarget.Kind kind = request.follow() == RestoreRequest.Follow.CURRENT
+        RecoveryTarget.Kind kind = goal.follow() == RecoveryGoal.Follow.CURRENT
                 ? RecoveryTarget.Kind.IMMEDIATE
-                : request.target().kind();
+                : goal.target().kind();
         return switch (kind) {
             case LATEST, NAME, TIME -> Optional.of(choice.path());
             case IMMEDIATE ->
-                request.backup() == null ? Optional.of(first(all(), "").path()) : Optional.empty();
+                goal.backup() == null ? Optional.of(first(all(), "").path()) : Optional.empty();
             case LSN, XID -> Optional.empty();
         };
     }
@@ -200,9 +200,9 @@ public final class TargetChoice {
      * targets, and if there is no choice to make.
      */
     public List<TimelineId> searchedForTransaction() {
-        if (request.target().kind() != RecoveryTarget.Kind.XID
-                || request.timeline() != null
-                || request.follow() != RestoreRequest.Follow.TARGET) {
+        if (goal.target().kind() != RecoveryTarget.Kind.XID
+                || goal.timeline() != null
+                || goal.follow() != RecoveryGoal.Follow.TARGET) {
             return List.of();
         }
         TimelinePath newest = first(all(), "").path();
@@ -253,7 +253,7 @@ public final class TargetChoice {
      * begun at the same checkpoint as another backup, or at an earlier one, and still only this backup reaches the newest moment.
      */
     private Lsn beyondTheArchive(Header backup, TimelinePath path) {
-        RecoveryTarget.Kind kind = request.target().kind();
+        RecoveryTarget.Kind kind = goal.target().kind();
         if (backup.ownWal() == null || (kind != RecoveryTarget.Kind.LATEST && kind != RecoveryTarget.Kind.IMMEDIATE)) {
             return Lsn.INVALID;
         }
@@ -264,9 +264,9 @@ public final class TargetChoice {
     }
 
     private boolean endsBeforeTarget(Header backup) {
-        return switch (request.target().kind()) {
-            case TIME -> !backup.stop().time().isAfter(((RecoveryTarget.Time) request.target()).time());
-            case LSN -> !backup.stop().lsn().isAfter(((RecoveryTarget.Position) request.target()).lsn());
+        return switch (goal.target().kind()) {
+            case TIME -> !backup.stop().time().isAfter(((RecoveryTarget.Time) goal.target()).time());
+            case LSN -> !backup.stop().lsn().isAfter(((RecoveryTarget.Position) goal.target()).lsn());
             case LATEST, IMMEDIATE, XID, NAME -> true;
         };
     }
@@ -284,14 +284,14 @@ public final class TargetChoice {
         Header backup = nearest.get();
         return new RefusedForSafety(
                 "the target is before the end of "
-                        + (request.backup() == null ? "every backup" : "backup " + request.backup()),
+                        + (goal.backup() == null ? "every backup" : "backup " + goal.backup()),
                 "the nearest usable target is the end of backup " + backup.label() + ": --lsn "
                         + backup.stop().lsn() + " or later, --time "
                         + TargetTime.setting(backup.stop().time()) + " or later");
     }
 
     private String timelineAsked() {
-        TimelineId asked = request.timeline();
+        TimelineId asked = goal.timeline();
         return asked == null ? "" : " on timeline " + asked.number();
     }
 

@@ -16,8 +16,8 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.restore.unarchived.LastUses;
@@ -54,7 +54,7 @@ import reactor.core.scheduler.Scheduler;
  * kept, and that which the user has named. Changes nothing. One use.
  */
 public final class WalSurvey {
-    private final RestoreRequest request;
+    private final Destination destination;
     private final RestoreSource repository;
     private final Restorable stored;
     private final Header backup;
@@ -70,7 +70,7 @@ public final class WalSurvey {
      * @param histories the timelines that the repository knows
      */
     public WalSurvey(
-            RestoreRequest request,
+            Destination destination,
             RestoreSource repository,
             Restorable stored,
             Header backup,
@@ -78,7 +78,7 @@ public final class WalSurvey {
             OldKeys keys,
             Scheduler files) {
         this.keys = keys;
-        this.request = request;
+        this.destination = destination;
         this.repository = repository;
         this.stored = stored;
         this.backup = backup;
@@ -90,13 +90,13 @@ public final class WalSurvey {
 
     /** Fails with {@link RefusedForSafety} if the old cluster and the repository have different WAL under one name. */
     public UnarchivedWal run() {
-        if (request.onto() == RestoreRequest.Onto.NOTHING && request.old().walFrom() == null) {
+        if (destination.onto() == Destination.Onto.NOTHING && destination.old().walFrom() == null) {
             return found;
         }
         CaptureReader captures = new CaptureReader(repository.objects(), stored.system());
         List<Unproven> unproven = new ArrayList<>();
         try {
-            for (WalSource source : WalSource.of(request, TargetDirectory.resolved(request.directory()))) {
+            for (WalSource source : WalSource.of(destination, TargetDirectory.resolved(destination.directory()))) {
                 try {
                     unproven.addAll(
                             add(WalListing.of(source, backup.cluster(), keys.of(source, backup.cluster(), captures))));
@@ -140,7 +140,7 @@ public final class WalSurvey {
     /** A failing disk must not stop a restore that neither replays nor removes what is on it. */
     private boolean isLeftAlone(WalSource source) {
         return source.age() == WalSource.Age.EARLIER
-                || (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && !request.mayReplayOldClustersWal());
+                || (destination.onto() == Destination.Onto.RENAMED_CLUSTER && !destination.mayReplayOldClustersWal());
     }
 
     private List<Unproven> add(WalListing listing) throws IOException {
@@ -161,7 +161,7 @@ public final class WalSurvey {
 
     /** The directory that the user has named comes first. */
     private void requireNamedWal(WalListing listing) {
-        Path named = request.old().walFrom();
+        Path named = destination.old().walFrom();
         boolean isEmpty = listing.segments().isEmpty()
                 && listing.partials().isEmpty()
                 && listing.unreadable().isEmpty();
@@ -177,7 +177,7 @@ public final class WalSurvey {
         // Encrypted WAL does not say whose it is. That none of our keys fits shows that it is not ours.
         if (listing.source().cluster() == null
                 && listing.source().age() == WalSource.Age.PRESENT
-                && request.mayReplayOldClustersWal()
+                && destination.mayReplayOldClustersWal()
                 && listing.keys().lack() == null
                 && listing.segments().isEmpty()
                 && listing.partials().isEmpty()
@@ -216,7 +216,7 @@ public final class WalSurvey {
             }
             if (other != null || source.isOfCopy() || isSuperseded(source, own, foreign)) {
                 foreign.add(timeline);
-            } else if (request.mayReplayOldClustersWal()) {
+            } else if (destination.mayReplayOldClustersWal()) {
                 known.put(timeline, own);
                 found.timelines().put(timeline, own);
                 found.companions().put(new WalFileName.History(timeline), file.getValue());
@@ -241,7 +241,7 @@ public final class WalSurvey {
     private void addSegments(WalListing listing, Set<TimelineId> foreign) throws IOException {
         Predicate<WalSegmentName> lacking = segment -> foreign.contains(segment.timeline()) || !isStored(segment);
         Set<WalSegmentName> streamed = streamedFurther(listing);
-        Predicate<WalSegmentName> usable = segment -> request.mayReplayOldClustersWal()
+        Predicate<WalSegmentName> usable = segment -> destination.mayReplayOldClustersWal()
                 && !streamed.contains(segment)
                 && !foreign.contains(segment.timeline());
         listing.segments().forEach((segment, file) -> {
@@ -370,7 +370,7 @@ public final class WalSurvey {
     }
 
     private void conflict(Path file, String cause) {
-        if (request.mayReplayOldClustersWal()) {
+        if (destination.mayReplayOldClustersWal()) {
             throw new RefusedForSafety(
                     "'" + file + "' differs from the file of this name in repository \"" + repository.name() + "\": "
                             + cause + ", so the old cluster has commits that do not continue the archive",

@@ -10,8 +10,8 @@ import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.text.TargetTime;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -52,17 +52,17 @@ public final class LastTransaction {
          * Returns the request with this transaction as its target. If the transaction lies before the end of the backup,
          * recovery ends as soon as the backup is consistent, because PostgreSQL refuses earlier targets.
          */
-        public RestoreRequest asTargetOf(RestoreRequest request, Header backup) {
+        public RecoveryGoal asTargetOf(RecoveryGoal goal, Header backup) {
             RecoveryTarget target = lsn.isBefore(backup.stop().lsn())
                     ? new RecoveryTarget.Immediate()
                     : new RecoveryTarget.Position(lsn);
-            return request.withInclusion(RestoreRequest.Inclusion.INCLUSIVE).withTarget(target);
+            return goal.withInclusion(RecoveryGoal.Inclusion.INCLUSIVE).withTarget(target);
         }
 
         /** Returns whether the target is a time that no later transaction shows to be reached. */
-        public boolean replacesTargetOf(RestoreRequest request) {
-            return request.target() instanceof RecoveryTarget.Time target
-                    && (request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE
+        public boolean replacesTargetOf(RecoveryGoal goal) {
+            return goal.target() instanceof RecoveryTarget.Time target
+                    && (goal.inclusion() == RecoveryGoal.Inclusion.INCLUSIVE
                             ? !time.isAfter(target.time())
                             : time.isBefore(target.time()));
         }
@@ -172,9 +172,9 @@ public final class LastTransaction {
     }
 
     /** Returns the transaction that replaces the target's time. Empty if a later transaction ends recovery, or if this is not known. */
-    public Optional<End> replacementFor(RestoreRequest request) {
-        return request.target() instanceof RecoveryTarget.Time
-                ? ifReadable().filter(found -> log.unread().isEmpty() && found.replacesTargetOf(request))
+    public Optional<End> replacementFor(RecoveryGoal goal) {
+        return goal.target() instanceof RecoveryTarget.Time
+                ? ifReadable().filter(found -> log.unread().isEmpty() && found.replacesTargetOf(goal))
                 : Optional.empty();
     }
 }

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,10 +58,10 @@ public record RecoveryStop(
     }
 
     /** Returns the request with the target that PostgreSQL gets; empty if the target stays as it is. */
-    public Optional<RestoreRequest> replacing(RestoreRequest request) {
+    public Optional<RecoveryGoal> replacing(RecoveryGoal goal) {
         return Optional.ofNullable(instead())
-                .map(lsn -> request.withTarget(new RecoveryTarget.Position(lsn))
-                        .withInclusion(RestoreRequest.Inclusion.EXCLUSIVE));
+                .map(lsn -> goal.withTarget(new RecoveryTarget.Position(lsn))
+                        .withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE));
     }
 
     /** Returns what the user should know. */

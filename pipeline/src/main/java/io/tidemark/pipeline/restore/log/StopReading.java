@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.restore.log;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalRecord;
 import io.tidemark.pipeline.wal.heap.InvalidDatabase;
@@ -38,9 +38,9 @@ public final class StopReading implements Consumer<WalRecord> {
     private @Nullable Lsn position;
 
     /** @param consistent the end of the backup */
-    public StopReading(RestoreRequest request, Lsn consistent) {
-        this.target = request.target();
-        this.inclusive = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE;
+    public StopReading(RecoveryGoal goal, Lsn consistent) {
+        this.target = goal.target();
+        this.inclusive = goal.inclusion() == RecoveryGoal.Inclusion.INCLUSIVE;
         this.consistent = consistent;
     }
 

@@ -12,8 +12,8 @@ import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether the archived WAL leads from the backup to the target, as far as the names of the segments tell. */
 public final class WalProof {
-    private final RestoreRequest request;
+    private final RecoveryGoal goal;
     private final Header backup;
     private final WalReach wal;
     private final List<String> unusable;
@@ -34,9 +34,9 @@ public final class WalProof {
      * @param unusable the segments that exist and cannot be used, each with the reason
      * @param expired the WAL that was removed on purpose
      */
-    public WalProof(RestoreRequest request, Header backup, WalReach wal, List<String> unusable, ExpiredWal expired) {
+    public WalProof(RecoveryGoal goal, Header backup, WalReach wal, List<String> unusable, ExpiredWal expired) {
         this.expired = expired;
-        this.request = request;
+        this.goal = goal;
         this.backup = backup;
         this.wal = wal;
         this.unusable = List.copyOf(unusable);
@@ -57,9 +57,7 @@ public final class WalProof {
 
     /** Returns whether only the last transaction before a gap tells if the target lies before this gap. */
     public boolean needsLastTransaction() {
-        return request.target().kind() == RecoveryTarget.Kind.TIME
-                && !wal.gaps().isEmpty()
-                && wal.through() != null;
+        return goal.target().kind() == RecoveryTarget.Kind.TIME && !wal.gaps().isEmpty() && wal.through() != null;
     }
 
     /**
@@ -92,11 +90,11 @@ public final class WalProof {
             // cannot begin.
             return true;
         }
-        return switch (request.target().kind()) {
+        return switch (goal.target().kind()) {
             case IMMEDIATE -> false;
-            case LSN -> !end().isAfter(((RecoveryTarget.Position) request.target()).lsn());
+            case LSN -> !end().isAfter(((RecoveryTarget.Position) goal.target()).lsn());
             // A transaction that ended after the target's time stops recovery before the gap.
-            case TIME -> last == null || last.replacesTargetOf(request);
+            case TIME -> last == null || last.replacesTargetOf(goal);
             case LATEST, XID, NAME -> true;
         };
     }
@@ -116,9 +114,9 @@ public final class WalProof {
      * here; it lies before the end of the WAL.
      */
     public Lsn until() {
-        return switch (request.target().kind()) {
+        return switch (goal.target().kind()) {
             case IMMEDIATE -> backup.stop().lsn();
-            case LSN -> ((RecoveryTarget.Position) request.target()).lsn().plus(1);
+            case LSN -> ((RecoveryTarget.Position) goal.target()).lsn().plus(1);
             case LATEST, TIME, XID, NAME -> end();
         };
     }
@@ -137,7 +135,7 @@ public final class WalProof {
     public void requireAtLeast(@Nullable Instant reached) {
         String hint = "does another repository have newer WAL? was something deleted? If the origin still runs, `SELECT"
                 + " pg_catalog.pg_switch_wal()` there archives the rest";
-        RecoveryTarget atLeast = request.atLeast();
+        RecoveryTarget atLeast = goal.atLeast();
         if (atLeast instanceof RecoveryTarget.Position position && end().isBefore(position.lsn())) {
             throw new RefusedForSafety(
                     "the repository's WAL reaches " + end() + ", not " + position.lsn() + " as --at-least demands",
@@ -177,7 +175,7 @@ public final class WalProof {
     /** PostgreSQL reaches a position only with a record that begins there or later, and streamed WAL may end before that record. */
     public void requireRecordAtTarget(RecoveryStop stop) {
         if (wal.streamedEnd() != null
-                && request.target() instanceof RecoveryTarget.Position target
+                && goal.target() instanceof RecoveryTarget.Position target
                 && stop.position().isEmpty()
                 && !target.lsn().isBefore(wal.end(size).plus(-size.bytes()))) {
             throw new RefusedForSafety(
@@ -190,14 +188,14 @@ public final class WalProof {
     /** Returns why the target is not reached. Empty if it is. */
     private String whyNotReached(@Nullable Instant completeUntil) {
         String none = "no WAL was archived after backup " + backup.label();
-        return switch (request.target().kind()) {
+        return switch (goal.target().kind()) {
             case LATEST, IMMEDIATE -> "";
             case LSN -> {
-                Lsn lsn = ((RecoveryTarget.Position) request.target()).lsn();
+                Lsn lsn = ((RecoveryTarget.Position) goal.target()).lsn();
                 yield end().isAfter(lsn) ? "" : "the archived WAL ends at " + end() + ", before LSN " + lsn;
             }
             case TIME -> {
-                Instant time = ((RecoveryTarget.Time) request.target()).time();
+                Instant time = ((RecoveryTarget.Time) goal.target()).time();
                 // A standby may lag, so the time at which its backup ended does not say which commits its WAL has.
                 if (completeUntil == null || wal.endsInOwnSegmentOf(backup)) {
                     yield none;

@@ -18,8 +18,8 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
@@ -54,7 +54,7 @@ import reactor.core.publisher.Mono;
  * that the server will load pg_tde's library.
  */
 final class KeyPlanning {
-    private final RestoreRequest request;
+    private final Destination destination;
     private final KeyChoice choice;
     private final KeySources sources;
     private final Clock clock;
@@ -64,7 +64,7 @@ final class KeyPlanning {
     private final Map<FilePath, Mono<StoredFile>> storedRings = new ConcurrentHashMap<>();
 
     KeyPlanning(
-            RestoreRequest request,
+            Destination destination,
             Draft draft,
             ManifestSurvey survey,
             SmallFiles files,
@@ -73,8 +73,8 @@ final class KeyPlanning {
         this.draft = draft;
         this.survey = survey;
         this.files = files;
-        this.request = request;
-        this.choice = request.keys();
+        this.destination = destination;
+        this.choice = destination.keys();
         this.sources = sources;
         this.clock = clock;
     }
@@ -102,7 +102,7 @@ final class KeyPlanning {
      * @param settings has read the facts of the archived WAL
      */
     Outcome plan(ReplayedSettings settings) {
-        LaterKeySearch search = new LaterKeySearch(request, draft);
+        LaterKeySearch search = new LaterKeySearch(destination, draft);
         boolean known = survey.encrypted().isKnown();
         boolean captured = known || search.hasCaptures();
         ReplayedKeys replay = captured || settings.hasSeenPgTde() ? search.inAllWal() : search.inOldWal();
@@ -124,7 +124,7 @@ final class KeyPlanning {
     private boolean needsKeys(LaterKeyFiles later) {
         return later.replay().encrypted() != null
                 || !later.replay().changes().isEmpty()
-                || (later.encryptsWal() && request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER);
+                || (later.encryptsWal() && destination.lineage() == Destination.Lineage.SAME_CLUSTER);
     }
 
     /** @param record where a record of pg_tde is replayed; null if none is. With its library alone, pg_tde logs each new relation */
@@ -150,8 +150,8 @@ final class KeyPlanning {
                 draft.backup().redo(),
                 draft.backup().stop().lsn(),
                 later,
-                ReplayedTablespaces.inOwnWal(request, survey));
-        Path root = request.directory().toAbsolutePath().normalize();
+                ReplayedTablespaces.inOwnWal(destination, survey));
+        Path root = destination.directory().toAbsolutePath().normalize();
         StoredText text = files.text();
         CopyRings rings = new CopyRings(
                 root, path -> storedRing(path).flatMap(text::bytes), path -> presentRing(path.under(root)));
@@ -176,7 +176,7 @@ final class KeyPlanning {
 
     /** Empty unless the restore writes over a cluster that has this file. */
     private Mono<byte[]> presentRing(Path file) {
-        return request.onto() != RestoreRequest.Onto.STOPPED_CLUSTER
+        return destination.onto() != Destination.Onto.STOPPED_CLUSTER
                 ? Mono.empty()
                 : Mono.fromCallable(() -> Files.isRegularFile(file) ? Files.readAllBytes(file) : null)
                         .subscribeOn(sources.files());
@@ -188,19 +188,19 @@ final class KeyPlanning {
                 ? ServerLibraries.of(survey.header(), configuration)
                 : ServerLibraries.adding(survey.header(), configuration);
         List<String> replaced = known || !replay.changes().isEmpty() ? replacedConfiguration() : List.of();
-        EncryptionSettings encryption = PatroniSigns.isNode(request, survey)
+        EncryptionSettings encryption = PatroniSigns.isNode(destination, survey)
                 ? EncryptionSettings.underPatroni(keys.settings(), configuration, replaced)
                 : EncryptionSettings.of(keys.settings(), configuration, replaced);
         List<ServerSetting> settings = new ArrayList<>(libraries.settings());
         settings.addAll(encryption.settings());
-        settings.addAll(RecoverySettings.ofRewrittenWal(request, configuration));
+        settings.addAll(RecoverySettings.ofRewrittenWal(destination, configuration));
         List<String> notes = new ArrayList<>(libraries.notes());
         notes.addAll(encryption.notes());
         if (!known) {
             notes.add("pg_tde was set up after the backup, and the configuration is as old as the backup: check"
                     + " default_table_access_method and pg_tde.enforce_encryption, and take a backup");
         }
-        notes.addAll(RecoverySettings.notesOfRewrittenWal(request, configuration));
+        notes.addAll(RecoverySettings.notesOfRewrittenWal(destination, configuration));
         if (choice.principalKey() != null) {
             notes.add("the restored server still lists the origin's key providers, and uses none of them:"
                     + " pg_tde_list_all_global_key_providers() and pg_tde_list_all_database_key_providers() list them; remove them with"
@@ -217,8 +217,8 @@ final class KeyPlanning {
     private List<String> replacedConfiguration() {
         List<String> texts = new ArrayList<>();
         try {
-            List<Path> clusters = request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
-                    ? OldDirectory.clustersAt(request, request.directory())
+            List<Path> clusters = destination.lineage() == Destination.Lineage.SAME_CLUSTER
+                    ? OldDirectory.clustersAt(destination, destination.directory())
                     : List.of();
             for (FilePath file : List.of(RestoredPaths.CONF, RestoredPaths.AUTO_CONF)) {
                 if (!clusters.isEmpty() && Files.isRegularFile(file.under(clusters.get(0)))) {

@@ -10,7 +10,7 @@ import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.restore.draft.Draft;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.tde.CaptureReader;
@@ -26,15 +26,15 @@ import reactor.core.publisher.Mono;
 
 /** Finds out what happened to pg_tde between the backup and the target: in the WAL, in later captures, and in the old cluster. */
 final class LaterKeySearch {
-    private final RestoreRequest request;
+    private final Destination destination;
     private final Draft draft;
     private final WalSegmentSize size;
     private final StoredSegments stored;
     private final UnarchivedWal unarchived;
     private final CaptureReader captures;
 
-    LaterKeySearch(RestoreRequest request, Draft draft) {
-        this.request = request;
+    LaterKeySearch(Destination destination, Draft draft) {
+        this.destination = destination;
         this.draft = draft;
         this.size = draft.segmentSize();
         this.stored = draft.log().stored();
@@ -76,7 +76,7 @@ final class LaterKeySearch {
     /** @param inBackup the key files of a backup that has no capture */
     LaterKeyFiles files(ReplayedKeys replay, TdeFiles inBackup) {
         WalSegmentName through = draft.wal().through();
-        boolean replaces = request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER;
+        boolean replaces = destination.lineage() == Destination.Lineage.SAME_CLUSTER;
         var found = await(Mono.zip(
                 at(replay.encrypted()),
                 at(through == null ? null : draft.path().segmentAt(end().plus(-1), size)),

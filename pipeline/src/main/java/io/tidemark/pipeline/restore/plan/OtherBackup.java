@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class OtherBackup {
      */
     public TidemarkException nameIn(TidemarkException damage, Set<BackupLabel> labels) {
         for (BackupLabel label : labels.stream()
-                .filter(one -> !one.equals(request.backup()))
+                .filter(one -> !one.equals(request.goal().backup()))
                 .sorted(Comparator.reverseOrder())
                 .limit(MOST)
                 .toList()) {
@@ -46,7 +47,7 @@ public final class OtherBackup {
                     return new IntegrityFailed(
                             String.valueOf(damage.getMessage()),
                             "backup " + label + " leads to the same target without what is damaged"
-                                    + (request.locations().containsKey(RestoreRequest.ALL_OTHERS)
+                                    + (request.destination().locations().containsKey(Destination.ALL_OTHERS)
                                             ? ": add --backup " + label
                                             : ", in the same directory: "
                                                     + SameCommand.from(label, request, configuration)),

@@ -2,6 +2,8 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.nio.file.Files;
@@ -20,22 +22,22 @@ public final class PatroniSigns {
 
     /** Returns whether the backup, or the directory that is replaced, is Patroni's. Blocks. */
     public static boolean in(RestorePlan plan) {
-        return in(plan.request(), plan.survey());
+        return in(plan.request().destination(), plan.survey());
     }
 
-    private static boolean in(RestoreRequest request, ManifestSurvey survey) {
-        return survey.isAtTop(FILE) || Files.exists(request.directory().resolve(FILE));
+    private static boolean in(Destination destination, ManifestSurvey survey) {
+        return survey.isAtTop(FILE) || Files.exists(destination.directory().resolve(FILE));
     }
 
     /** Returns whether the restored server is going to be a node of such a cluster. */
-    static boolean isNode(RestoreRequest request, ManifestSurvey survey) {
-        return request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER && in(request, survey);
+    static boolean isNode(Destination destination, ManifestSurvey survey) {
+        return destination.lineage() == Destination.Lineage.SAME_CLUSTER && in(destination, survey);
     }
 
     /** Refuses a restore of production to a target, after which somebody else starts the server. */
     public static void requireTargetSafe(RestorePlan plan) {
         RestoreRequest request = plan.request();
-        if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER && hasTarget(request) && in(plan)) {
+        if (request.destination().lineage() == Destination.Lineage.SAME_CLUSTER && hasTarget(request) && in(plan)) {
             throw new RefusedForSafety(
                     "Patroni manages this cluster. If it starts the restored server, it removes the recovery target, and the server replays all WAL, also what was to be undone",
                     "stop Patroni on all nodes and add --start, which reaches the target first; or let Patroni bootstrap the cluster with `tidemark patroni bootstrap`. docs/patroni.md has the steps of both");
@@ -44,14 +46,14 @@ public final class PatroniSigns {
 
     /** An earlier timeline is a target too, because Patroni follows the latest one. */
     private static boolean hasTarget(RestoreRequest request) {
-        return request.standby() == null
-                && (request.target().kind() != RecoveryTarget.Kind.LATEST
-                        || request.timeline() != null
-                        || request.follow() == RestoreRequest.Follow.CURRENT);
+        return request.destination().standby() == null
+                && (request.goal().target().kind() != RecoveryTarget.Kind.LATEST
+                        || request.goal().timeline() != null
+                        || request.goal().follow() == RecoveryGoal.Follow.CURRENT);
     }
 
     static Optional<String> note(RestoreRequest request, ManifestSurvey survey) {
-        return hasTarget(request) && in(request, survey)
+        return hasTarget(request) && in(request.destination(), survey)
                 ? Optional.of(
                         "this cluster is Patroni's: Patroni must not run on this directory before the server has reached the target,"
                                 + " because it would remove the target (docs/patroni.md)")

@@ -9,7 +9,7 @@ import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class PlacesPlanner {
     private PlacesPlanner(Path root, Map<Path, Path> locations) {
         this.root = root;
         this.unused = new HashMap<>(locations);
-        this.others = unused.remove(RestoreRequest.ALL_OTHERS);
+        this.others = unused.remove(Destination.ALL_OTHERS);
     }
 
     /**
@@ -63,7 +63,7 @@ public final class PlacesPlanner {
                 mode = tablespace.mode();
             }
         }
-        Path byName = link.path().equals(RestoredPaths.WAL) ? unused.remove(RestoreRequest.WAL) : null;
+        Path byName = link.path().equals(RestoredPaths.WAL) ? unused.remove(Destination.WAL) : null;
         Path mapped = byName == null ? unused.remove(origin) : byName;
         Path wanted = mapped != null
                 ? mapped
@@ -76,7 +76,7 @@ public final class PlacesPlanner {
 
     private void addWal(@Nullable Path present) {
         Path byPlace = present == null ? null : unused.remove(present);
-        Path named = unused.remove(RestoreRequest.WAL);
+        Path named = unused.remove(Destination.WAL);
         Path wanted = named != null ? named : byPlace != null ? byPlace : present;
         if (wanted != null) {
             requireApart(RestoredPaths.WAL, wanted.normalize());

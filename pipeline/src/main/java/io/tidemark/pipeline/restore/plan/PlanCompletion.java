@@ -31,6 +31,7 @@ import io.tidemark.pipeline.restore.replace.DirectoryCheck;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
@@ -107,8 +108,8 @@ public final class PlanCompletion {
         List<Draft> asked = withSameWal(draft, all);
         try {
             Contents contents = contents(draft, survey);
-            new DamageDetour(request, draft).requireSoundWal(asked);
-            boolean toEnd = request.target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
+            new DamageDetour(request.goal(), draft).requireSoundWal(asked);
+            boolean toEnd = request.goal().target().kind() == RecoveryTarget.Kind.LATEST || contents.end() != null;
             KeptWal wal = new OldWalCheck(request, draft)
                     .run(survey, toEnd ? OldWalCheck.End.OF_WAL : OldWalCheck.End.AT_RECORD);
             return plan(
@@ -125,14 +126,16 @@ public final class PlanCompletion {
     }
 
     private RefusedForSafety cannotLook(IOException why) {
-        return new RefusedForSafety("cannot look at '" + request.directory() + "': " + SystemWords.of(why), why);
+        return new RefusedForSafety(
+                "cannot look at '" + request.destination().directory() + "': " + SystemWords.of(why), why);
     }
 
     private Contents contents(Draft draft, ManifestSurvey survey) {
         SmallFiles small = new SmallFiles(draft, survey, cpu);
         ReplayedSettings settings = new ReplayedSettings(draft);
         ReplayedSettings.Found replayed = settings.find(small.control());
-        KeyPlanning.Outcome tde = new KeyPlanning(request, draft, survey, small, keys, clock).plan(settings);
+        KeyPlanning.Outcome tde =
+                new KeyPlanning(request.destination(), draft, survey, small, keys, clock).plan(settings);
         LastTransaction last = new LastTransaction(draft.log(), draft.backup(), draft.walEnd());
         // If the configuration cannot be read now, the restore reads all files from another repository, or fails
         // itself.
@@ -140,10 +143,10 @@ public final class PlanCompletion {
                 small.configuration()
                         .onErrorComplete(Unreadable::isFromRepository)
                         .singleOptional(),
-                sequential(() -> small.databases(request.databases())),
-                sequential(() -> last.replacementFor(request))));
+                sequential(() -> small.databases(request.goal().databases())),
+                sequential(() -> last.replacementFor(request.goal()))));
         if (replayed.damage() != null) {
-            new DamagedRecord(draft, replayed.damage()).requireTarget(request);
+            new DamagedRecord(draft, replayed.damage()).requireTarget(request.goal());
         }
         return new Contents(
                 survey,
@@ -173,14 +176,19 @@ public final class PlanCompletion {
             throws IOException {
         ManifestSurvey survey = contents.survey();
         requireOwnWal(draft, survey);
-        Path root = TargetDirectory.resolved(request.directory());
+        Path root = TargetDirectory.resolved(request.destination().directory());
 
-        Places places = PlacesPlanner.plan(root, survey, request.locations(), OldDirectory.outsideWal(request, root));
+        Places places = PlacesPlanner.plan(
+                root, survey, request.destination().locations(), OldDirectory.outsideWal(request.destination(), root));
         TablespaceMap.rewritten(survey, places);
         DirectoryCheck check = new DirectoryCheck(
-                request,
+                request.destination(),
                 draft.backup(),
-                new RestoreMarker(draft.backup().label(), root.toString(), clock.instant(), request.onto()),
+                new RestoreMarker(
+                        draft.backup().label(),
+                        root.toString(),
+                        clock.instant(),
+                        request.destination().onto()),
                 before);
         DirectoryState start = start(check, survey, places);
 
@@ -192,13 +200,13 @@ public final class PlanCompletion {
         ServerPlan server = new ServerPlan(request, draft, contents);
         List<String> notes = new ArrayList<>();
         failures.forEach(why -> notes.add("a repository was left out: " + why.getMessage()));
-        if (!failures.isEmpty() && request.onto() != RestoreRequest.Onto.NOTHING) {
+        if (!failures.isEmpty() && request.destination().onto() != Destination.Onto.NOTHING) {
             notes.add("the old cluster may have archived its last WAL only into \""
                     + draft.source().name()
                     + "\": when the other repositories are back, fill each with tidemark copy --to NAME");
         }
         notes.addAll(PlanNotes.of(request, draft, survey, start, old.files()));
-        notes.addAll(old.notes(request, start, root));
+        notes.addAll(old.notes(request.destination(), start, root));
         server.complete(restoreCommand, repositories, root, wal, notes);
         return new RestorePlan(
                 request,
@@ -261,7 +269,7 @@ public final class PlanCompletion {
                 throw new RefusedForSafety(
                         "'" + root + "' has " + PlanText.size(free) + " free, the backup needs " + PlanText.size(needed)
                                 + " and its WAL",
-                        request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER
+                        request.destination().onto() == Destination.Onto.RENAMED_CLUSTER
                                 ? "there is no room for two copies: --delta --same-cluster restores over the one that is there,"
                                         + " and keeps its last WAL"
                                 : "make room, or restore into a directory on another disk");

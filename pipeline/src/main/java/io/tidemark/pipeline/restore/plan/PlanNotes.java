@@ -8,6 +8,7 @@ import io.tidemark.pipeline.restore.directory.SmallConfiguration;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.CopyConfiguration;
@@ -76,7 +77,7 @@ final class PlanNotes {
                     "the backup is of a stopped directory and has no backup_label: PostgreSQL starts from pg_control's checkpoint "
                             + "and replays the archive from there");
         }
-        if (!SmallConfiguration.of(request, survey, kept).isEmpty()) {
+        if (!SmallConfiguration.of(request.destination(), survey, kept).isEmpty()) {
             notes.add(
                     "the backup has no postgresql.conf, because the origin keeps it outside of its data directory: the copy gets a"
                             + " small one with default settings, and a pg_hba.conf for connections from this host");
@@ -84,17 +85,18 @@ final class PlanNotes {
         notes.addAll(aboutTarget(request, draft));
         notes.addAll(aboutAction(request));
         PatroniSigns.note(request, survey).ifPresent(notes::add);
-        if (request.onto() != RestoreRequest.Onto.RENAMED_CLUSTER && request.standby() == null) {
-            notes.addAll(aboutOrigin(request.lineage()));
+        if (request.destination().onto() != Destination.Onto.RENAMED_CLUSTER
+                && request.destination().standby() == null) {
+            notes.addAll(aboutOrigin(request.destination().lineage()));
         }
         return notes;
     }
 
     private static List<String> aboutAction(RestoreRequest request) {
-        if (request.target().kind() == RecoveryTarget.Kind.LATEST) {
+        if (request.goal().target().kind() == RecoveryTarget.Kind.LATEST) {
             return List.of();
         }
-        return switch (request.action()) {
+        return switch (request.destination().action()) {
             case PROMOTE -> List.of(PROMOTED);
             case PAUSE ->
                 List.of(
@@ -105,7 +107,7 @@ final class PlanNotes {
         };
     }
 
-    private static List<String> aboutOrigin(RestoreRequest.Lineage lineage) {
+    private static List<String> aboutOrigin(Destination.Lineage lineage) {
         return switch (lineage) {
             case COPY -> OF_A_COPY;
             case SAME_CLUSTER ->
@@ -116,7 +118,7 @@ final class PlanNotes {
     }
 
     private static List<String> aboutTarget(RestoreRequest request, Draft draft) {
-        return switch (request.target().kind()) {
+        return switch (request.goal().target().kind()) {
             case IMMEDIATE ->
                 draft.wal().through() == null
                         ? List.of("the backup is consistent as it is: no recovery target is set")

@@ -9,6 +9,8 @@ import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.draft.Draft;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.tde.KeyPlan;
@@ -34,8 +36,7 @@ public record PlanReport(
         List<Place> places,
         Map<String, String> settings,
         List<String> notes) {
-    record Target(
-            String kind, @Json.IfPresent @Nullable String value, boolean inclusive, RestoreRequest.Action action) {}
+    record Target(String kind, @Json.IfPresent @Nullable String value, boolean inclusive, Destination.Action action) {}
 
     record Timeline(long number, String why, List<Leg> path, List<String> tree) {}
 
@@ -98,15 +99,15 @@ public record PlanReport(
     }
 
     private static Target target(RestoreRequest request) {
-        String value = request.target().settings().stream()
+        String value = request.goal().target().settings().stream()
                 .map(ServerSetting::value)
                 .reduce((earlier, later) -> later)
                 .orElse(null);
         return new Target(
-                request.target().kind().toString(),
+                request.goal().target().kind().toString(),
                 value,
-                request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE,
-                request.action());
+                request.goal().inclusion() == RecoveryGoal.Inclusion.INCLUSIVE,
+                request.destination().action());
     }
 
     private static Backup backup(Header header) {

@@ -8,8 +8,9 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.request.BranchName;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.server.RemovedSettings;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -33,11 +34,11 @@ public final class PlanText {
                 + plan.source().name() + ", " + size(plan.bytes())
                 + (plan.walBytes() == 0 ? "" : ", then at most " + size(plan.walBytes()) + " of WAL"));
         lines.addAll(keys(plan));
-        if (plan.request().target().kind() == RecoveryTarget.Kind.LATEST) {
+        if (plan.request().goal().target().kind() == RecoveryTarget.Kind.LATEST) {
             lines.add("last commit " + lastCommit(draft, here));
         }
         lines.addAll(directories(plan));
-        if (plan.request().lineage() == RestoreRequest.Lineage.COPY) {
+        if (plan.request().destination().lineage() == Destination.Lineage.COPY) {
             lines.add("copy        archiving and subscriptions are off; read docs/copies.md before you change them");
         }
         plan.notes().stream()
@@ -91,8 +92,8 @@ public final class PlanText {
     }
 
     private static String target(RestorePlan plan, ZoneId here) {
-        return "target      " + plan.request().target().describe(here)
-                + (plan.request().inclusion() == RestoreRequest.Inclusion.EXCLUSIVE ? ", without it" : "");
+        return "target      " + plan.request().goal().target().describe(here)
+                + (plan.request().goal().inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE ? ", without it" : "");
     }
 
     private static List<String> timeline(Draft draft) {

@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces.Location;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
@@ -18,7 +18,7 @@ public final class ReplayedTablespaces {
     /** Returns the file that tells archive-get where these tablespaces go. */
     public static RestoredTablespaces marker(RestorePlan plan) {
         return new RestoredTablespaces(
-                switch (plan.request().lineage()) {
+                switch (plan.request().destination().lineage()) {
                     case COPY -> Location.INSIDE;
                     case SAME_CLUSTER -> Location.ORIGINAL;
                 },
@@ -29,8 +29,8 @@ public final class ReplayedTablespaces {
      * Decides the same for the WAL that lies in the backup itself. Tablespaces that the backup has stay where the restore has
      * put them.
      */
-    public static CreatedTablespaces inOwnWal(RestoreRequest request, ManifestSurvey survey) {
-        return request.lineage() == Lineage.COPY
+    public static CreatedTablespaces inOwnWal(Destination destination, ManifestSurvey survey) {
+        return destination.lineage() == Lineage.COPY
                 ? CreatedTablespaces.INSIDE
                 : (tablespace, location) ->
                         survey.links().containsKey(RestoredPaths.TABLESPACES.child(Long.toString(tablespace)))

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -89,7 +90,7 @@ public record RestorePlan(
 
     /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
     public boolean hasConfiguration() {
-        return request.lineage() == RestoreRequest.Lineage.COPY
+        return request.destination().lineage() == Destination.Lineage.COPY
                 || survey.configurationNames().contains(RestoredPaths.CONF)
                 || old.files().has(RestoredPaths.CONF);
     }

@@ -3,7 +3,9 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.Standby;
@@ -27,38 +29,42 @@ final class SameCommand {
                 words.addAll(configuration.subList(i, i + 2));
             }
         }
-        words.addAll(List.of("restore", "--to", request.directory().toString(), "--backup", backup.toString()));
+        words.addAll(List.of(
+                "restore", "--to", request.destination().directory().toString(), "--backup", backup.toString()));
         int asOf = configuration.indexOf(RestoreCommandLine.AS_OF);
         if (asOf >= 0) {
             words.addAll(configuration.subList(asOf, asOf + 2));
         }
         words.addAll(target(request));
         words.addAll(timeline(request));
-        if (request.system() != null) {
-            words.addAll(List.of("--system-identifier", request.system().toString()));
+        if (request.goal().system() != null) {
+            words.addAll(List.of("--system-identifier", request.goal().system().toString()));
         }
-        RecoveryTarget atLeast = request.atLeast();
+        RecoveryTarget atLeast = request.goal().atLeast();
         if (atLeast != null) {
             words.addAll(List.of("--at-least", value(atLeast)));
         }
-        if (request.standby() != null) {
-            words.addAll(standby(request.standby()));
-        } else if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
+        if (request.destination().standby() != null) {
+            words.addAll(standby(request.destination().standby()));
+        } else if (request.destination().lineage() == Destination.Lineage.SAME_CLUSTER) {
             words.add("--same-cluster");
         }
-        switch (request.onto()) {
+        switch (request.destination().onto()) {
             case NOTHING -> {}
             case STOPPED_CLUSTER -> words.add("--delta");
             case RENAMED_CLUSTER -> words.add("--in-place");
         }
-        request.locations().forEach((old, now) -> words.addAll(List.of("--tablespace-map", old + "=" + now)));
-        request.databases().forEach(name -> words.addAll(List.of("--database", name)));
-        request.branches().forEach(branch -> words.addAll(List.of("--branch", branch.toString())));
-        words.addAll(keys(request.keys()));
-        if (request.old().walFrom() != null) {
-            words.addAll(List.of("--wal-from", request.old().walFrom().toString()));
+        request.destination()
+                .locations()
+                .forEach((old, now) -> words.addAll(List.of("--tablespace-map", old + "=" + now)));
+        request.goal().databases().forEach(name -> words.addAll(List.of("--database", name)));
+        request.goal().branches().forEach(branch -> words.addAll(List.of("--branch", branch.toString())));
+        words.addAll(keys(request.destination().keys()));
+        if (request.destination().old().walFrom() != null) {
+            words.addAll(
+                    List.of("--wal-from", request.destination().old().walFrom().toString()));
         }
-        request.old().consents().stream().sorted().forEach(consent -> words.add(consent.toString()));
+        request.destination().old().consents().stream().sorted().forEach(consent -> words.add(consent.toString()));
         return words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
 
@@ -75,7 +81,7 @@ final class SameCommand {
 
     private static List<String> target(RestoreRequest request) {
         List<String> words = new ArrayList<>();
-        RecoveryTarget target = request.target();
+        RecoveryTarget target = request.goal().target();
         if (target.kind() == RecoveryTarget.Kind.LATEST) {
             return words;
         }
@@ -83,11 +89,11 @@ final class SameCommand {
         if (target.kind() != RecoveryTarget.Kind.IMMEDIATE) {
             words.add(value(target));
         }
-        if (request.inclusion() == RestoreRequest.Inclusion.EXCLUSIVE) {
+        if (request.goal().inclusion() == RecoveryGoal.Inclusion.EXCLUSIVE) {
             words.add("--exclusive");
         }
-        if (request.action() != RestoreRequest.Action.PROMOTE) {
-            words.addAll(List.of("--action", request.action().toString()));
+        if (request.destination().action() != Destination.Action.PROMOTE) {
+            words.addAll(List.of("--action", request.destination().action().toString()));
         }
         return words;
     }
@@ -99,10 +105,10 @@ final class SameCommand {
     }
 
     private static List<String> timeline(RestoreRequest request) {
-        if (request.timeline() != null) {
-            return List.of("--timeline", Long.toString(request.timeline().number()));
+        if (request.goal().timeline() != null) {
+            return List.of("--timeline", Long.toString(request.goal().timeline().number()));
         }
-        return switch (request.follow()) {
+        return switch (request.goal().follow()) {
             case TARGET -> List.of();
             case LATEST -> List.of("--timeline", "latest");
             case CURRENT -> List.of("--timeline", "current");

@@ -8,6 +8,8 @@ import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -45,11 +47,12 @@ final class ServerPlan {
         this.request = request;
         this.draft = draft;
         this.contents = contents;
-        this.fork = request.standby() == null && request.target().kind() == RecoveryTarget.Kind.LATEST
+        this.fork = request.destination().standby() == null
+                        && request.goal().target().kind() == RecoveryTarget.Kind.LATEST
                 ? draft.requiredEnd().orElse(null)
                 : null;
         notes.addAll(draft.notes());
-        if (request.standby() == null) {
+        if (request.destination().standby() == null) {
             notes.addAll(draft.stop().notes());
         }
     }
@@ -102,7 +105,7 @@ final class ServerPlan {
         // PostgreSQL stops or pauses the replay if these are lower than on the origin. The last WAL of the clusters in
         // this place may be replayed too.
         RaisedSettings raised = RaisedSettings.of(
-                contents.replayed().orHigherIn(OldDirectory.clustersAt(request, root), wal.needed()),
+                contents.replayed().orHigherIn(OldDirectory.clustersAt(request.destination(), root), wal.needed()),
                 contents.knownConfiguration());
         settings.addAll(raised.settings());
         notes.addAll(raised.notes());
@@ -138,7 +141,7 @@ final class ServerPlan {
     /** Adds the settings that lead recovery to the target. */
     private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
         // A standby gets the last WAL from its primary.
-        Lsn streamed = request.standby() == null ? draft.wal().streamedEnd() : null;
+        Lsn streamed = request.destination().standby() == null ? draft.wal().streamedEnd() : null;
         // Without a target, recovery would also replay the WAL that is archived after this plan.
         String command = hasNothingToReplay()
                 ? restoreCommand.textWithoutWalOf(
@@ -154,8 +157,8 @@ final class ServerPlan {
                         .isAfter(draft.walEnd().plus(-draft.segmentSize().bytes()))) {
             notes.add("the last WAL, up to " + streamed + ", comes from the pieces that tidemark receive has streamed");
         }
-        if (request.standby() != null) {
-            StandbyPlan standby = new StandbyPlan(request.standby(), draft);
+        if (request.destination().standby() != null) {
+            StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);
             settings.addAll(standby.settings(request, command));
             notes.addAll(standby.notes());
         } else {
@@ -171,8 +174,10 @@ final class ServerPlan {
     private RestoreRequest aimed() {
         LastTransaction.End end = contents.end();
         return draft.stop()
-                .replacing(request)
-                .orElseGet(() -> end == null ? reachable() : end.asTargetOf(request, draft.backup()));
+                .replacing(request.goal())
+                .map(request::with)
+                .orElseGet(
+                        () -> end == null ? reachable() : request.with(end.asTargetOf(request.goal(), draft.backup())));
     }
 
     private RestoreRequest reachable() {
@@ -188,8 +193,8 @@ final class ServerPlan {
      */
     private boolean hasNothingToReplay() {
         Header backup = draft.backup();
-        return request.standby() == null
-                && request.target().kind() == RecoveryTarget.Kind.IMMEDIATE
+        return request.destination().standby() == null
+                && request.goal().target().kind() == RecoveryTarget.Kind.IMMEDIATE
                 && walEndsWithBackup()
                 && (backup.backupLabel() == null || backup.redo().equals(backup.lastRecord()));
     }
@@ -207,7 +212,7 @@ final class ServerPlan {
      * only at the next record, which neither the backup has, nor an archive that ends with the backup. Source: PostgreSQL 17, {@code recoveryStopsAfter} (xlogrecovery.c).
      */
     private RestoreRequest toLastRecord(RestoreRequest aimed) {
-        if (aimed.target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
+        if (aimed.goal().target().kind() != RecoveryTarget.Kind.IMMEDIATE) {
             return aimed;
         }
         Lsn last = draft.backup().lastRecord();
@@ -216,7 +221,9 @@ final class ServerPlan {
         }
         return last == null || !last.isAfter(draft.backup().redo())
                 ? aimed
-                : aimed.withInclusion(RestoreRequest.Inclusion.INCLUSIVE).withTarget(new RecoveryTarget.Position(last));
+                : aimed.with(aimed.goal()
+                        .withInclusion(RecoveryGoal.Inclusion.INCLUSIVE)
+                        .withTarget(new RecoveryTarget.Position(last)));
     }
 
     /**
@@ -237,7 +244,7 @@ final class ServerPlan {
     private void keepUntilArchived(KeptWal wal) {
         WalSegmentSize size = draft.segmentSize();
         wal.firstToArchive()
-                .filter(first -> request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
+                .filter(first -> request.destination().lineage() == Destination.Lineage.SAME_CLUSTER
                         && first.start(size).isBefore(draft.end()))
                 // The checkpoint at the end of recovery may be in the next segment.
                 .ifPresent(first -> settings = RecoverySettings.keepingWal(
@@ -287,7 +294,7 @@ final class ServerPlan {
      * settings.
      */
     private void addCopy() {
-        if (request.lineage() != RestoreRequest.Lineage.COPY) {
+        if (request.destination().lineage() != Destination.Lineage.COPY) {
             return;
         }
         CopyConfiguration own =

@@ -7,8 +7,8 @@ import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.restore.unarchived.WalKeys;
 import io.tidemark.pipeline.restore.unarchived.WalListing;
@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
  *     none
  */
 public record DirectoryCheck(
-        RestoreRequest request,
+        Destination destination,
         Header backup,
         RestoreMarker ours,
         @Nullable RestoreMarker before) {
 
     public DirectoryState inRoot(Path root) {
-        return switch (request.onto()) {
+        return switch (destination.onto()) {
             case NOTHING -> TargetDirectory.startIn(root, ours, before);
             case STOPPED_CLUSTER ->
                 TargetDirectory.startOverStopped(
-                        root, ours, before, backup.cluster().systemIdentifier(), request.old());
+                        root, ours, before, backup.cluster().systemIdentifier(), destination.old());
             case RENAMED_CLUSTER ->
                 TargetDirectory.startInPlace(
                         root, ours, before, backup.cluster().systemIdentifier());
@@ -52,9 +52,9 @@ public record DirectoryCheck(
     /** Checks the directory of a tablespace, or of a {@code pg_wal} outside of the data directory. */
     public void outside(Path root, LinkedDirectory place) {
         try {
-            if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && isUsedByOld(root, place)) {
+            if (destination.onto() == Destination.Onto.RENAMED_CLUSTER && isUsedByOld(root, place)) {
                 requireOnlyThisCluster(place);
-            } else if (request.onto() == RestoreRequest.Onto.STOPPED_CLUSTER && isUsedBy(root, place)) {
+            } else if (destination.onto() == Destination.Onto.STOPPED_CLUSTER && isUsedBy(root, place)) {
                 requireNamed(place);
             } else if (hasSurvived(root, place)) {
                 requireOnlyThisCluster(place);
@@ -75,7 +75,7 @@ public record DirectoryCheck(
                     + " them there and replays their last commits";
         }
         return "give it a location: --tablespace-map " + place.origin() + "=DIR"
-                + (request.onto() == RestoreRequest.Onto.NOTHING
+                + (destination.onto() == Destination.Onto.NOTHING
                                 || (RenamedCluster.isClusterIn(root) && !isUsedByOld(root, place))
                         ? ""
                         : "; DIR may be this directory if its files are the old cluster's");
@@ -86,7 +86,7 @@ public record DirectoryCheck(
      * it is, so the user must have named it.
      */
     boolean hasSurvived(Path root, LinkedDirectory place) {
-        return request.onto() != RestoreRequest.Onto.NOTHING
+        return destination.onto() != Destination.Onto.NOTHING
                 && !RenamedCluster.isClusterIn(root)
                 && !WalSource.isUnfinishedDelta(root)
                 && !isUsedByOld(root, place)
@@ -95,14 +95,14 @@ public record DirectoryCheck(
                 && RestoreMarker.in(place.directory()).isEmpty()
                 && (place.isWal()
                         ? isWalDecided()
-                        : place.origin().equals(request.locations().get(place.origin())));
+                        : place.origin().equals(destination.locations().get(place.origin())));
     }
 
     /** The plan reads the WAL of a disk only if the user has named it. Setting it aside unread would lose the last commits. */
     private boolean isWalDecided() {
-        return request.locations().containsKey(RestoreRequest.WAL)
-                || request.old().walFrom() != null
-                || !request.mayReplayOldClustersWal();
+        return destination.locations().containsKey(Destination.WAL)
+                || destination.old().walFrom() != null
+                || !destination.mayReplayOldClustersWal();
     }
 
     /**
@@ -111,10 +111,10 @@ public record DirectoryCheck(
      * @param leftOut the names of these databases
      */
     public void requireNotProduction(Path root, Collection<String> leftOut) throws IOException {
-        if (leftOut.isEmpty() || request.old().allows(OldCluster.Consent.EMPTY_OTHER_DATABASES)) {
+        if (leftOut.isEmpty() || destination.old().allows(OldCluster.Consent.EMPTY_OTHER_DATABASES)) {
             return;
         }
-        if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
+        if (destination.lineage() == Destination.Lineage.SAME_CLUSTER
                 || (RenamedCluster.isClusterIn(root) && !WalSource.isCopy(root))) {
             throw new RefusedForSafety(
                     "--database would leave production without the data of its other databases: "
@@ -155,10 +155,10 @@ public record DirectoryCheck(
      * the original, which a running server may use. The cluster that takes the origin's place needs its WAL in any case.
      */
     private void requireNamed(LinkedDirectory place) {
-        boolean named = request.locations().containsKey(place.origin())
+        boolean named = destination.locations().containsKey(place.origin())
                 || place.isWal()
-                        && (request.locations().containsKey(RestoreRequest.WAL)
-                                || request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER);
+                        && (destination.locations().containsKey(Destination.WAL)
+                                || destination.lineage() == Destination.Lineage.SAME_CLUSTER);
         if (!named) {
             throw new RefusedForSafety(
                     "files of a cluster are there, which another server may use; if none does, say so: --tablespace-map "

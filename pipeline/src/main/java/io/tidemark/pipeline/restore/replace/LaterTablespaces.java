@@ -7,7 +7,7 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.SafeDirectory;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -34,14 +34,14 @@ public record LaterTablespaces(List<Path> old, List<Path> missing) {
      * @throws RefusedForSafety if recovery could not use one of them
      */
     static LaterTablespaces of(
-            RestoreRequest request,
+            Destination destination,
             DirectoryState start,
             Places places,
             ManifestSurvey backup,
             Map<Long, String> created)
             throws IOException {
         LaterTablespaces later = new LaterTablespaces(new ArrayList<>(), new ArrayList<>());
-        if (request.lineage() != RestoreRequest.Lineage.SAME_CLUSTER) {
+        if (destination.lineage() != Destination.Lineage.SAME_CLUSTER) {
             return later;
         }
         Set<Path> cleared = new HashSet<>();
@@ -53,7 +53,7 @@ public record LaterTablespaces(List<Path> old, List<Path> missing) {
                 }
             });
         }
-        for (Path cluster : OldDirectory.clustersAt(request, places.root())) {
+        for (Path cluster : OldDirectory.clustersAt(destination, places.root())) {
             cleared.addAll(RenamedCluster.linkedFrom(cluster).values());
         }
         for (Map.Entry<Long, String> one : created.entrySet()) {

@@ -14,8 +14,8 @@ import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.files.WalDirectoryNames;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -71,8 +71,8 @@ public final class OldDirectory {
     }
 
     /** Returns the clusters in the place of the restore, newest first. Recovery may replay their last WAL. */
-    public static List<Path> clustersAt(RestoreRequest request, Path root) throws IOException {
-        return switch (request.onto()) {
+    public static List<Path> clustersAt(Destination destination, Path root) throws IOException {
+        return switch (destination.onto()) {
             case NOTHING -> List.of();
             case STOPPED_CLUSTER -> List.of(root);
             case RENAMED_CLUSTER -> RenamedCluster.clustersAt(root);
@@ -80,14 +80,14 @@ public final class OldDirectory {
     }
 
     /** Returns the directory that the old cluster's {@code pg_wal} links to; null if there is no such link. */
-    public static @Nullable Path outsideWal(RestoreRequest request, Path root) throws IOException {
-        List<Path> clusters = clustersAt(request, root);
+    public static @Nullable Path outsideWal(Destination destination, Path root) throws IOException {
+        List<Path> clusters = clustersAt(destination, root);
         Path link = clusters.isEmpty() ? null : RestoredPaths.WAL.under(clusters.get(0));
         if (link == null || !Files.isSymbolicLink(link)) {
             return null;
         }
         if (!Files.isDirectory(link)) {
-            if (request.mayReplayOldClustersWal() && request.old().walFrom() == null) {
+            if (destination.mayReplayOldClustersWal() && destination.old().walFrom() == null) {
                 throw new RefusedForSafety(
                         "'" + link + "' links to '" + Files.readSymbolicLink(link)
                                 + "', which is not there; the last commits may be only on that disk",
@@ -116,7 +116,7 @@ public final class OldDirectory {
      * @throws RefusedForSafety if the restore would fail half way, or would separate the cluster from one of its disks
      */
     public static KeptFiles survey(
-            RestoreRequest request,
+            Destination destination,
             DirectoryState start,
             Places places,
             ManifestSurvey backup,
@@ -126,7 +126,7 @@ public final class OldDirectory {
         Path root = places.root();
         Map<FilePath, Path> links = new TreeMap<>();
         Set<FilePath> kept = new TreeSet<>();
-        if (request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER) {
+        if (destination.lineage() == Destination.Lineage.SAME_CLUSTER) {
             links.putAll(backup.configurationLinks());
         }
         if (start == DirectoryState.STOPPED_CLUSTER) {
@@ -138,7 +138,7 @@ public final class OldDirectory {
                     .filter(path -> Files.exists(path.under(root)))
                     .toList());
             links.keySet().removeAll(kept);
-        } else if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
+        } else if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
             for (Path cluster :
                     RenamedCluster.clustersAt(root).stream().limit(1).toList()) {
                 links.putAll(new OldDirectory(cluster, backup).renamed());

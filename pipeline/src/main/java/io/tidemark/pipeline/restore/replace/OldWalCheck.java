@@ -18,6 +18,7 @@ import io.tidemark.pipeline.postgres.StandbySettings;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.log.LastTransaction;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.OldCluster;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -183,7 +184,8 @@ public final class OldWalCheck {
         MainData data = MainData.of(record);
         if (data instanceof XlogData.ParameterChange change) {
             needed = needed.or(StandbySettings.of(change));
-        } else if (data instanceof ObjectData.CreateTablespace && request.lineage() == RestoreRequest.Lineage.COPY) {
+        } else if (data instanceof ObjectData.CreateTablespace
+                && request.destination().lineage() == Destination.Lineage.COPY) {
             throw new RefusedForSafety(
                     "the WAL of the old cluster creates a tablespace at " + lastRecord
                             + ", and a copy would write into its directory",
@@ -217,9 +219,9 @@ public final class OldWalCheck {
 
     private void requireTargetBefore(WalEnd damage, WalSegmentName first) {
         LastTransaction.End last = transactions.end();
-        boolean before = switch (request.target().kind()) {
+        boolean before = switch (request.goal().target().kind()) {
             case LATEST -> false;
-            case TIME -> last != null && !last.replacesTargetOf(request);
+            case TIME -> last != null && !last.replacesTargetOf(request.goal());
             case IMMEDIATE, LSN, XID, NAME -> isReached(first);
         };
         if (!before) {
@@ -237,7 +239,7 @@ public final class OldWalCheck {
     }
 
     private boolean isPosition() {
-        return request.target().kind() == RecoveryTarget.Kind.LSN;
+        return request.goal().target().kind() == RecoveryTarget.Kind.LSN;
     }
 
     /** PostgreSQL stops at the first record that begins at the target's position or after it. */

@@ -11,7 +11,7 @@ import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.LinkedDirectory;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.Places;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.restore.unarchived.WalSource;
@@ -51,26 +51,26 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
             Set<FilePath> rings,
             Map<Long, String> created)
             throws IOException {
-        RestoreRequest request = check.request();
+        Destination destination = check.destination();
         Map<Long, String> all = new TreeMap<>(created);
         all.putAll(wal.tablespaces());
         ReplacedCluster replaced = new ReplacedCluster(
                 wal,
-                OldDirectory.survey(request, start, places, backup, wal, rings),
+                OldDirectory.survey(destination, start, places, backup, wal, rings),
                 places.outside().stream()
                         .filter(place -> check.hasSurvived(places.root(), place))
                         .map(LinkedDirectory::directory)
                         .toList(),
-                LaterTablespaces.of(request, start, places, backup, all));
-        replaced.requireNoOtherServer(request, places);
+                LaterTablespaces.of(destination, start, places, backup, all));
+        replaced.requireNoOtherServer(destination, places);
         return replaced;
     }
 
     /** The links of a copied data directory lead to the disks of the original, whose server may run. */
-    private void requireNoOtherServer(RestoreRequest request, Places places) throws IOException {
+    private void requireNoOtherServer(Destination destination, Places places) throws IOException {
         List<Path> changed = new ArrayList<>(later.old());
         places.outside().forEach(place -> changed.add(place.directory()));
-        if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
+        if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
             changed.addAll(RenamedCluster.linkedFrom(places.root()).values());
         }
         for (Path directory : changed) {
@@ -91,14 +91,15 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
      * @param remarks gets what the user should know
      * @return where the old files are now
      */
-    public Moves makeRoom(RestoreRequest request, Places places, Instant now, List<String> remarks) throws IOException {
-        if (request.onto() != RestoreRequest.Onto.NOTHING) {
-            TargetDirectory.requireNoServer(places.root(), request.old());
+    public Moves makeRoom(Destination destination, Places places, Instant now, List<String> remarks)
+            throws IOException {
+        if (destination.onto() != Destination.Onto.NOTHING) {
+            TargetDirectory.requireNoServer(places.root(), destination.old());
         }
-        requireNoOtherServer(request, places);
+        requireNoOtherServer(destination, places);
         wal.requireUnchanged();
         Moves moves = new Moves();
-        if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER) {
+        if (destination.onto() == Destination.Onto.RENAMED_CLUSTER) {
             remarks.addAll(RenamedCluster.renameOld(places.root(), now, moves));
         }
         remarks.addAll(RenamedCluster.setAside(survivors, now, moves));
@@ -107,21 +108,21 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
     }
 
     /** Returns what the plan says about the old cluster. */
-    public List<String> notes(RestoreRequest request, DirectoryState start, Path root) throws IOException {
+    public List<String> notes(Destination destination, DirectoryState start, Path root) throws IOException {
         List<String> notes = new ArrayList<>();
         boolean overCluster = start == DirectoryState.STOPPED_CLUSTER;
         if (overCluster) {
             notes.add(
                     "the directory holds a cluster: files that the backup does not have are removed, and only pages that differ are"
                             + " written");
-        } else if (request.onto() == RestoreRequest.Onto.RENAMED_CLUSTER && RenamedCluster.isClusterIn(root)) {
+        } else if (destination.onto() == Destination.Onto.RENAMED_CLUSTER && RenamedCluster.isClusterIn(root)) {
             notes.add("the existing cluster is renamed to '" + root + ".old-TIME' and otherwise left as it is");
             ServerSigns signs = ServerSigns.in(root);
             if (signs.verdict() != ServerSigns.Verdict.STOPPED) {
                 notes.add(signs.why() + ": it must be stopped before the restore, not before --dry-run");
             }
-        } else if (request.onto() != RestoreRequest.Onto.NOTHING
-                && request.standby() == null
+        } else if (destination.onto() != Destination.Onto.NOTHING
+                && destination.standby() == null
                 && wal.all().seen().isEmpty()
                 && wal.files().isEmpty()) {
             notes.add(
@@ -138,7 +139,7 @@ public record ReplacedCluster(KeptWal wal, KeptFiles files, List<Path> survivors
                     + UnarchivedWal.describe(
                             leftOut.stream().map(Path::getFileName).toList()) + "): it is kept"
                     + (overCluster ? " in '" + WalSource.keptBeside(root) + "'" : "")
-                    + (request.lineage() == RestoreRequest.Lineage.COPY
+                    + (destination.lineage() == Destination.Lineage.COPY
                             ? "; with --same-cluster it would be replayed"
                             : ""));
         }

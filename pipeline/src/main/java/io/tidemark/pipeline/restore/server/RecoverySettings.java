@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.restore.server;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -59,23 +61,23 @@ public final class RecoverySettings {
     public static List<ServerSetting> of(RestoreRequest request, TimelineId timeline, String restoreCommand) {
         List<ServerSetting> settings = new ArrayList<>();
         settings.add(new ServerSetting("restore_command", restoreCommand));
-        settings.addAll(withoutOtherTargets(request.target()));
-        settings.addAll(request.target().settings());
+        settings.addAll(withoutOtherTargets(request.goal().target()));
+        settings.addAll(request.goal().target().settings());
         settings.add(new ServerSetting("recovery_target_timeline", Long.toString(timeline.number())));
-        RecoveryTarget.Kind kind = request.target().kind();
+        RecoveryTarget.Kind kind = request.goal().target().kind();
         if (kind.mayExclude()) {
-            boolean inclusive = request.inclusion() == RestoreRequest.Inclusion.INCLUSIVE;
+            boolean inclusive = request.goal().inclusion() == RecoveryGoal.Inclusion.INCLUSIVE;
             settings.add(new ServerSetting("recovery_target_inclusive", inclusive ? "on" : "off"));
         }
         if (kind != RecoveryTarget.Kind.LATEST) {
-            settings.add(
-                    new ServerSetting("recovery_target_action", request.action().toString()));
+            settings.add(new ServerSetting(
+                    "recovery_target_action", request.destination().action().toString()));
         }
         // a delay would slow the recovery down, and the origin's commands work on the origin's archive
         settings.add(new ServerSetting("recovery_min_apply_delay", "0"));
         settings.add(new ServerSetting("archive_cleanup_command", ""));
         settings.add(new ServerSetting("recovery_end_command", FORGET_TARGET));
-        if (request.lineage() == RestoreRequest.Lineage.COPY) {
+        if (request.destination().lineage() == Destination.Lineage.COPY) {
             settings.addAll(OF_COPIES);
             // replay makes new tablespaces as directories in pg_tblspc; without this setting no server starts that
             // finds one
@@ -129,20 +131,20 @@ public final class RecoverySettings {
      *
      * @param configuration the configuration files; later ones override earlier ones
      */
-    public static List<ServerSetting> ofRewrittenWal(RestoreRequest request, List<String> configuration) {
+    public static List<ServerSetting> ofRewrittenWal(Destination destination, List<String> configuration) {
         boolean always = AutoConf.line(ARCHIVE_MODE, configuration)
                 .filter(line ->
                         line.replaceFirst("#.*", "").toLowerCase(Locale.ROOT).contains("always"))
                 .isPresent();
-        return always && isRewritten(request) ? List.of(new ServerSetting(ARCHIVE_MODE, "on")) : List.of();
+        return always && isRewritten(destination) ? List.of(new ServerSetting(ARCHIVE_MODE, "on")) : List.of();
     }
 
     /** Returns what the user should know about {@code archive_mode} in this case. */
-    public static List<String> notesOfRewrittenWal(RestoreRequest request, List<String> configuration) {
-        if (!isRewritten(request)) {
+    public static List<String> notesOfRewrittenWal(Destination destination, List<String> configuration) {
+        if (!isRewritten(destination)) {
             return List.of();
         }
-        if (!ofRewrittenWal(request, configuration).isEmpty()) {
+        if (!ofRewrittenWal(destination, configuration).isEmpty()) {
             return List.of(
                     "archive_mode is set from always to on: segments are rewritten for the other principal key"
                             + " while they are replayed, and must not be archived again; set it back when the recovery has ended");
@@ -154,9 +156,9 @@ public final class RecoverySettings {
                                 + " has ended, because segments are rewritten for the other principal key");
     }
 
-    private static boolean isRewritten(RestoreRequest request) {
-        return request.lineage() == RestoreRequest.Lineage.SAME_CLUSTER
-                && request.keys().principalKey() != null;
+    private static boolean isRewritten(Destination destination) {
+        return destination.lineage() == Destination.Lineage.SAME_CLUSTER
+                && destination.keys().principalKey() != null;
     }
 
     /**

@@ -7,8 +7,8 @@ import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.log.LastTransaction;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
     /** May read the last WAL of the plan from the repository. */
     static ExpectedEnd of(RestorePlan plan) {
         Draft draft = plan.draft();
-        RecoveryTarget target = plan.request().target();
+        RecoveryTarget target = plan.request().goal().target();
         Aim aim = plan.settings().stream()
                         .anyMatch(setting ->
                                 TARGET_SETTING.matcher(setting.name()).matches()
@@ -52,7 +52,7 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
         }
         // If the target itself is replayed and switches the segment, recovery ends where the next segment begins.
         boolean maySwitch = target.kind() == RecoveryTarget.Kind.LSN
-                && plan.request().inclusion() == RestoreRequest.Inclusion.INCLUSIVE;
+                && plan.request().goal().inclusion() == RecoveryGoal.Inclusion.INCLUSIVE;
         return new ExpectedEnd(exact, exact, maySwitch ? Aim.TARGET_RECORD : aim, draft.path(), draft.segmentSize());
     }
 
@@ -68,13 +68,13 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
     private static Lsn earliest(RestorePlan plan) {
         Draft draft = plan.draft();
         Lsn redo = draft.backup().redo();
-        RecoveryTarget target = plan.request().target();
+        RecoveryTarget target = plan.request().goal().target();
         if (target instanceof RecoveryTarget.Position position) {
             return position.lsn();
         }
         LastTransaction last = new LastTransaction(draft.log(), draft.backup(), draft.walEnd());
         if (target.kind() != RecoveryTarget.Kind.LATEST) {
-            return last.replacementFor(plan.request())
+            return last.replacementFor(plan.request().goal())
                     .filter(end -> end.lsn().isAfter(draft.backup().stop().lsn()))
                     .map(ExpectedEnd::after)
                     .orElse(redo);

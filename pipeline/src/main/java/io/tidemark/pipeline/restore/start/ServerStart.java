@@ -19,7 +19,7 @@ import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -94,13 +94,13 @@ public final class ServerStart {
         }
         var unused = words(plan);
         // A cluster that is replaced may still run, and have the port.
-        if (plan.request().onto() == RestoreRequest.Onto.NOTHING) {
+        if (plan.request().destination().onto() == Destination.Onto.NOTHING) {
             port(plan).ifPresent(ServerStart::requireFree);
         }
     }
 
     private Optional<Integer> port(RestorePlan plan) {
-        boolean isCopy = plan.request().lineage() == RestoreRequest.Lineage.COPY
+        boolean isCopy = plan.request().destination().lineage() == Destination.Lineage.COPY
                 && command.debian(plan.directory()).isEmpty();
         return Optional.ofNullable(port).or(() -> isCopy ? Optional.of(PORT_OF_COPIES) : Optional.empty());
     }
@@ -156,7 +156,7 @@ public final class ServerStart {
         Path file = log == null ? plan.directory().resolve("server.log") : log;
         List<String> words = words(plan);
         AtomicReference<ServerProcess> started = new AtomicReference<>();
-        boolean pauses = plan.request().action() == RestoreRequest.Action.PAUSE;
+        boolean pauses = plan.request().destination().action() == Destination.Action.PAUSE;
         Recovered recovered = watch.follow(
                 () -> started.updateAndGet(none -> ServerProcess.launch(words, plan.directory(), file)),
                 server -> pauses && server.isReady() ? paused(server, access) : Optional.empty(),

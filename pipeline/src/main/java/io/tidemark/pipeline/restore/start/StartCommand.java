@@ -3,7 +3,7 @@ package io.tidemark.pipeline.restore.start;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ public record StartCommand(Path clusters) {
         }
         String start =
                 program(plan.draft().backup().cluster().postgres()) + " start -D " + ShellWord.of(data.toString());
-        if (plan.request().lineage() == RestoreRequest.Lineage.COPY) {
+        if (plan.request().destination().lineage() == Destination.Lineage.COPY) {
             return start + " -o '-p 5433'";
         }
         if (Files.exists(data.resolve("postgresql.conf"))) {

@@ -8,7 +8,7 @@ import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
-import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import java.io.IOException;
@@ -40,20 +40,20 @@ public record WalSource(Path directory, @Nullable Path cluster, Age age) {
     }
 
     /** Returns the directories to look into, the newest WAL first. */
-    public static List<WalSource> of(RestoreRequest request, Path root) throws IOException {
+    public static List<WalSource> of(Destination destination, Path root) throws IOException {
         Map<Path, WalSource> all = new LinkedHashMap<>();
-        Path named = request.old().walFrom();
+        Path named = destination.old().walFrom();
         if (named != null) {
             add(all, named(named));
         }
-        if (request.onto() == RestoreRequest.Onto.NOTHING) {
+        if (destination.onto() == Destination.Onto.NOTHING) {
             return List.copyOf(all.values());
         }
         boolean present = RenamedCluster.isClusterIn(root) || isUnfinishedDelta(root);
         if (present) {
             add(all, new WalSource(RestoredPaths.WAL.under(root), root, Age.PRESENT));
         }
-        Path mapped = request.locations().get(RestoreRequest.WAL);
+        Path mapped = destination.locations().get(Destination.WAL);
         if (!present && mapped != null && RestoreMarker.in(mapped).isEmpty()) {
             add(all, new WalSource(mapped, null, Age.PRESENT));
         }
@@ -130,7 +130,7 @@ public record WalSource(Path directory, @Nullable Path cluster, Age age) {
 
     public static boolean isUnfinishedDelta(Path root) {
         return RestoreMarker.in(root)
-                .filter(marker -> marker.onto() == RestoreRequest.Onto.STOPPED_CLUSTER)
+                .filter(marker -> marker.onto() == Destination.Onto.STOPPED_CLUSTER)
                 .isPresent();
     }
 

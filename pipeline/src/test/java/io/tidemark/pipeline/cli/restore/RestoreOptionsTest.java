@@ -9,6 +9,8 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.cli.Commands;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.Standby;
@@ -35,19 +37,20 @@ final class RestoreOptionsTest {
 
     @Test
     void relativePlace_isFromHere() {
-        assertThat(asked("--to", "new").request(HERE, TIMES, null).directory()).isEqualTo(Path.of("/home/me/new"));
+        assertThat(asked("--to", "new").request(HERE, TIMES, null).destination().directory())
+                .isEqualTo(Path.of("/home/me/new"));
     }
 
     @Test
     void eachTarget_isThatTarget() {
-        assertThat(request("--latest").target()).isEqualTo(new RecoveryTarget.Latest());
-        assertThat(request("--immediate").target()).isEqualTo(new RecoveryTarget.Immediate());
-        assertThat(request("--time", "2026-11-22 15:00:00+01").target())
+        assertThat(request("--latest").goal().target()).isEqualTo(new RecoveryTarget.Latest());
+        assertThat(request("--immediate").goal().target()).isEqualTo(new RecoveryTarget.Immediate());
+        assertThat(request("--time", "2026-11-22 15:00:00+01").goal().target())
                 .isEqualTo(new RecoveryTarget.Time(Instant.parse("2026-11-22T14:00:00Z")));
-        assertThat(request("--lsn", "16/B374D848").target())
+        assertThat(request("--lsn", "16/B374D848").goal().target())
                 .isEqualTo(new RecoveryTarget.Position(Lsn.parse("16/B374D848")));
-        assertThat(request("--xid", "700").target()).isEqualTo(new RecoveryTarget.Transaction(700));
-        assertThat(request("--name", "before drop").target()).isEqualTo(new RecoveryTarget.Name("before drop"));
+        assertThat(request("--xid", "700").goal().target()).isEqualTo(new RecoveryTarget.Transaction(700));
+        assertThat(request("--name", "before drop").goal().target()).isEqualTo(new RecoveryTarget.Name("before drop"));
     }
 
     @Test
@@ -57,14 +60,16 @@ final class RestoreOptionsTest {
                     .isInstanceOf(UsageError.class)
                     .hasMessageContaining("--action " + action + " has no meaning without a target");
         }
-        assertThat(request("--action", "promote").action()).isEqualTo(RestoreRequest.Action.PROMOTE);
+        assertThat(request("--action", "promote").destination().action()).isEqualTo(Destination.Action.PROMOTE);
     }
 
     @Test
     void serverAtATarget_isPromoted_unlessItIsToldToPause() {
-        assertThat(request("--xid", "700", "--exclusive").action()).isEqualTo(RestoreRequest.Action.PROMOTE);
-        assertThat(request("--time", "23:26").action()).isEqualTo(RestoreRequest.Action.PROMOTE);
-        assertThat(request("--xid", "700", "--action", "pause").action()).isEqualTo(RestoreRequest.Action.PAUSE);
+        assertThat(request("--xid", "700", "--exclusive").destination().action())
+                .isEqualTo(Destination.Action.PROMOTE);
+        assertThat(request("--time", "23:26").destination().action()).isEqualTo(Destination.Action.PROMOTE);
+        assertThat(request("--xid", "700", "--action", "pause").destination().action())
+                .isEqualTo(Destination.Action.PAUSE);
     }
 
     @Test
@@ -87,26 +92,26 @@ final class RestoreOptionsTest {
                 "--tablespace-map",
                 "/mnt/ts=/srv/ts");
 
-        assertThat(request.inclusion()).isEqualTo(RestoreRequest.Inclusion.EXCLUSIVE);
-        assertThat(request.action()).isEqualTo(RestoreRequest.Action.PROMOTE);
-        assertThat(request.lineage()).isEqualTo(RestoreRequest.Lineage.SAME_CLUSTER);
-        assertThat(request.timeline()).isEqualTo(TimelineId.of(12));
-        assertThat(request.atLeast()).isEqualTo(new RecoveryTarget.Position(Lsn.parse("0/4000000")));
-        assertThat(request.locations()).containsEntry(Path.of("/mnt/ts"), Path.of("/srv/ts"));
+        assertThat(request.goal().inclusion()).isEqualTo(RecoveryGoal.Inclusion.EXCLUSIVE);
+        assertThat(request.destination().action()).isEqualTo(Destination.Action.PROMOTE);
+        assertThat(request.destination().lineage()).isEqualTo(Destination.Lineage.SAME_CLUSTER);
+        assertThat(request.goal().timeline()).isEqualTo(TimelineId.of(12));
+        assertThat(request.goal().atLeast()).isEqualTo(new RecoveryTarget.Position(Lsn.parse("0/4000000")));
+        assertThat(request.destination().locations()).containsEntry(Path.of("/mnt/ts"), Path.of("/srv/ts"));
     }
 
     @Test
     void timeline_byTheDigitsOfFileNames_isHexadecimal() {
         for (String same : List.of("12", "0000000C", "0000000c.history", "0000000C0000000100000002", "0xC")) {
-            assertThat(request("--timeline", same).timeline()).as(same).isEqualTo(TimelineId.of(12));
+            assertThat(request("--timeline", same).goal().timeline()).as(same).isEqualTo(TimelineId.of(12));
         }
     }
 
     @Test
     void timeline_latestAndCurrent_areReadAsPostgresqlReadsThem() {
-        assertThat(request("--timeline", "latest").follow()).isEqualTo(RestoreRequest.Follow.LATEST);
-        assertThat(request("--timeline", "current").follow()).isEqualTo(RestoreRequest.Follow.CURRENT);
-        assertThat(request("--timeline", "latest").timeline()).isNull();
+        assertThat(request("--timeline", "latest").goal().follow()).isEqualTo(RecoveryGoal.Follow.LATEST);
+        assertThat(request("--timeline", "current").goal().follow()).isEqualTo(RecoveryGoal.Follow.CURRENT);
+        assertThat(request("--timeline", "latest").goal().timeline()).isNull();
         assertThatThrownBy(() -> request("--timeline", "newest"))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("latest or current");
@@ -114,7 +119,7 @@ final class RestoreOptionsTest {
 
     @Test
     void timeWithoutAZone_isInTheHosts_unlessTheClocksShowItTwice() {
-        assertThat(request("--time", "23:26").target())
+        assertThat(request("--time", "23:26").goal().target())
                 .isEqualTo(new RecoveryTarget.Time(Instant.parse("2026-12-23T22:26:00Z")));
         assertThatThrownBy(() -> request("--time", "2026-10-25 02:30:00")).isInstanceOf(RefusedForSafety.class);
     }
@@ -128,7 +133,7 @@ final class RestoreOptionsTest {
 
     @Test
     void atLeast_withATime_isReadAsTargetsAre() {
-        assertThat(request("--at-least", "2026-11-22 15:00:00+01").atLeast())
+        assertThat(request("--at-least", "2026-11-22 15:00:00+01").goal().atLeast())
                 .isEqualTo(new RecoveryTarget.Time(Instant.parse("2026-11-22T14:00:00Z")));
     }
 
@@ -180,12 +185,14 @@ final class RestoreOptionsTest {
     void inPlace_takesTheConfiguredDirectory_andLeavesAServerThatWritesAndArchives() {
         RestoreRequest request = asked("--in-place").request(HERE, TIMES, Path.of("/var/lib/pg"));
 
-        assertThat(request.directory()).isEqualTo(Path.of("/var/lib/pg"));
-        assertThat(request.onto()).isEqualTo(RestoreRequest.Onto.RENAMED_CLUSTER);
-        assertThat(request.lineage()).isEqualTo(RestoreRequest.Lineage.SAME_CLUSTER);
-        assertThat(request.action()).isEqualTo(RestoreRequest.Action.PROMOTE);
-        assertThat(request("--in-place", "--immediate", "--action", "pause").action())
-                .isEqualTo(RestoreRequest.Action.PAUSE);
+        assertThat(request.destination().directory()).isEqualTo(Path.of("/var/lib/pg"));
+        assertThat(request.destination().onto()).isEqualTo(Destination.Onto.RENAMED_CLUSTER);
+        assertThat(request.destination().lineage()).isEqualTo(Destination.Lineage.SAME_CLUSTER);
+        assertThat(request.destination().action()).isEqualTo(Destination.Action.PROMOTE);
+        assertThat(request("--in-place", "--immediate", "--action", "pause")
+                        .destination()
+                        .action())
+                .isEqualTo(Destination.Action.PAUSE);
     }
 
     @Test
@@ -215,12 +222,13 @@ final class RestoreOptionsTest {
     @Test
     void standby_isOfTheSameCluster_andReplaysNoWalOfTheOldDirectory() {
         RestoreRequest request = request("--standby", "--delta", "--primary", "host=db1", "--slot", "db2");
-        assertThat(request.standby()).isEqualTo(new Standby("host=db1", "db2"));
-        assertThat(request.lineage()).isEqualTo(RestoreRequest.Lineage.SAME_CLUSTER);
-        assertThat(request.mayReplayOldClustersWal()).isFalse();
+        assertThat(request.destination().standby()).isEqualTo(new Standby("host=db1", "db2"));
+        assertThat(request.destination().lineage()).isEqualTo(Destination.Lineage.SAME_CLUSTER);
+        assertThat(request.destination().mayReplayOldClustersWal()).isFalse();
         assertThat(request.withBackup(new BackupLabel("20261122T150000Z-0a1b2c"))
+                        .destination()
                         .standby())
-                .isEqualTo(request.standby());
+                .isEqualTo(request.destination().standby());
     }
 
     @Test

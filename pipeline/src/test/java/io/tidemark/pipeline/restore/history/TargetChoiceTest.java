@@ -14,12 +14,13 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.restore.Requests;
+import io.tidemark.pipeline.restore.request.Destination.Action;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryGoal.Inclusion;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Action;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Inclusion;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -123,16 +124,15 @@ final class TargetChoiceTest {
         RestoreRequest early = RestoreRequest.latest(Path.of("/new")).withTarget(time("2026-11-27T11:30:00Z"));
 
         assertThat(timeline(wal, early)).isEqualTo(new TimelineId(1));
-        assertThat(timeline(wal, Requests.withFollow(early, RestoreRequest.Follow.LATEST)))
+        assertThat(timeline(wal, Requests.withFollow(early, RecoveryGoal.Follow.LATEST)))
                 .isEqualTo(new TimelineId(2));
         assertThat(timeline(
-                        wal,
-                        Requests.withFollow(RestoreRequest.latest(Path.of("/new")), RestoreRequest.Follow.CURRENT)))
+                        wal, Requests.withFollow(RestoreRequest.latest(Path.of("/new")), RecoveryGoal.Follow.CURRENT)))
                 .isEqualTo(new TimelineId(1));
     }
 
     private static TimelineId timeline(Wal wal, RestoreRequest request) {
-        return new TargetChoice(wal.timelines(), List.of(A), request)
+        return new TargetChoice(wal.timelines(), List.of(A), request.goal())
                 .choose()
                 .path()
                 .timeline();
@@ -280,6 +280,6 @@ final class TargetChoiceTest {
                 null,
                 Map.of(),
                 KeyChoice.ORIGINS);
-        return new TargetChoice(wal.timelines(), backups, request).choose();
+        return new TargetChoice(wal.timelines(), backups, request.goal()).choose();
     }
 }

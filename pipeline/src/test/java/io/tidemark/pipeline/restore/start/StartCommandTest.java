@@ -9,8 +9,8 @@ import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.restore.Requests;
 import io.tidemark.pipeline.restore.Running;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.Destination.Lineage;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
-import io.tidemark.pipeline.restore.request.RestoreRequest.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,16 +49,16 @@ final class StartCommandTest {
                 repository,
                 Requests.of(
                         target,
-                        latest.target(),
-                        latest.inclusion(),
-                        latest.action(),
+                        latest.goal().target(),
+                        latest.goal().inclusion(),
+                        latest.destination().action(),
                         lineage,
                         null,
                         null,
                         null,
                         null,
-                        latest.locations(),
-                        latest.keys()));
+                        latest.destination().locations(),
+                        latest.destination().keys()));
         Running.run(plan);
         return new StartCommand(scratch.resolve("etc")).of(plan);
     }

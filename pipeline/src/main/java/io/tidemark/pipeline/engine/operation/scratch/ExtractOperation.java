@@ -37,7 +37,9 @@ public record ExtractOperation(
             ScratchCopy.Running running = copy.recover(plan, server, anew -> {});
             TableExport.Exported exported = export.run(
                     copy.logIn(running),
-                    request.databases().isEmpty() ? null : request.databases().get(0),
+                    request.goal().databases().isEmpty()
+                            ? null
+                            : request.goal().databases().get(0),
                     dump);
             return new Extracted(
                     exported,

@@ -93,7 +93,7 @@ public final class RehearseOperation {
      * @param asked checks to run after the configured ones
      */
     public Rehearsed run(RestoreRequest request, List<SqlCheck> asked, Afterwards afterwards) {
-        List<SqlCheck> checks = checks(request.databases(), asked);
+        List<SqlCheck> checks = checks(request.goal().databases(), asked);
         try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
             Instant started = context.clock().instant();
             RuntimeException failure;
@@ -111,8 +111,8 @@ public final class RehearseOperation {
                     context.clock().instant(),
                     failure == null,
                     host(),
-                    request.target().describe(ZoneOffset.UTC),
-                    request.databases(),
+                    request.goal().target().describe(ZoneOffset.UTC),
+                    request.goal().databases(),
                     plan == null ? null : plan.backup(),
                     measured,
                     results.size(),
@@ -202,10 +202,10 @@ public final class RehearseOperation {
         try {
             return copy.plan(request);
         } catch (RuntimeException failure) {
-            boolean plain = request.target().kind() == RecoveryTarget.Kind.LATEST
-                    && request.backup() == null
-                    && request.timeline() == null
-                    && (request.system() == null || isOwn(request.system()));
+            boolean plain = request.goal().target().kind() == RecoveryTarget.Kind.LATEST
+                    && request.goal().backup() == null
+                    && request.goal().timeline() == null
+                    && (request.goal().system() == null || isOwn(request.goal().system()));
             telling = !(failure instanceof UsageError) && (plain || !(failure instanceof RefusedForSafety));
             throw failure;
         }
@@ -221,7 +221,7 @@ public final class RehearseOperation {
         RestorePlan done = running.plan();
         Instant stopped = done.draft().backup().stop().time();
         Instant commit = done.draft().lastCommit();
-        Long rpo = done.request().target().kind() == RecoveryTarget.Kind.LATEST
+        Long rpo = done.request().goal().target().kind() == RecoveryTarget.Kind.LATEST
                 ? millis(commit == null || commit.isBefore(stopped) ? stopped : commit, started)
                 : null;
         return new Rehearsal.Measured(

@@ -66,7 +66,7 @@ final class ScratchCopy implements AutoCloseable {
     /** Plans the restore into the scratch directory, whatever directory the request names. */
     RestorePlan plan(RestoreRequest request) {
         RestorePlan plan = restore.plan(request.within(place.data(), place.tablespaces()));
-        if (request.target().kind() != RecoveryTarget.Kind.LATEST) {
+        if (request.goal().target().kind() != RecoveryTarget.Kind.LATEST) {
             plan.draft().stop().requireValidDatabases();
         }
         return plan;

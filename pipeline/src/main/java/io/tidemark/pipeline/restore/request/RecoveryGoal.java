@@ -1,0 +1,104 @@
+package io.tidemark.pipeline.restore.request;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.failure.UsageError;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a restore is to recover: the state of the cluster, and the backup and the WAL that lead to it.
+ *
+ * @param inclusion whether the target itself is replayed
+ * @param timeline null to find it as {@code follow} says
+ * @param follow how the timeline is found if {@code timeline} is null
+ * @param atLeast a time or a position that the archived WAL must reach, otherwise there is no plan; null for no such condition
+ * @param backup null for the newest backup before the target
+ * @param system null to choose it by the target
+ * @param branches which content to follow, if WAL was archived with several contents
+ * @param databases the names of the databases that come back with their data; empty for all
+ */
+public record RecoveryGoal(
+        RecoveryTarget target,
+        Inclusion inclusion,
+        @Nullable TimelineId timeline,
+        Follow follow,
+        @Nullable RecoveryTarget atLeast,
+        @Nullable BackupLabel backup,
+        @Nullable SystemIdentifier system,
+        List<BranchName> branches,
+        List<String> databases) {
+    /** All databases, with all archived WAL. */
+    public static final RecoveryGoal LATEST = new RecoveryGoal(
+            new RecoveryTarget.Latest(),
+            Inclusion.INCLUSIVE,
+            null,
+            Follow.TARGET,
+            null,
+            null,
+            null,
+            List.of(),
+            List.of());
+
+    /**
+     * How the timeline is found if the user names none. The last two have the same meaning as in PostgreSQL's {@code
+     * recovery_target_timeline}.
+     */
+    public enum Follow {
+        /** The timeline that contains the target. */
+        TARGET,
+        /** The newest timeline. */
+        LATEST,
+        /** The timeline on which the backup was made. */
+        CURRENT
+    }
+
+    /** Whether the transaction or record at the target is still replayed. */
+    public enum Inclusion {
+        INCLUSIVE,
+        EXCLUSIVE
+    }
+
+    public RecoveryGoal {
+        branches = List.copyOf(branches);
+        databases = List.copyOf(databases);
+        if (atLeast != null
+                && atLeast.kind() != RecoveryTarget.Kind.TIME
+                && atLeast.kind() != RecoveryTarget.Kind.LSN) {
+            throw new UsageError("--at-least is a time or a position, not " + atLeast.kind());
+        }
+        if (inclusion == Inclusion.EXCLUSIVE && !target.kind().mayExclude()) {
+            throw new UsageError(
+                    "--exclusive has no meaning for target " + target.kind(), "it is for --time, --lsn and --xid");
+        }
+    }
+
+    public RecoveryGoal withTarget(RecoveryTarget other) {
+        return new RecoveryGoal(other, inclusion, timeline, follow, atLeast, backup, system, branches, databases);
+    }
+
+    public RecoveryGoal withInclusion(Inclusion other) {
+        return new RecoveryGoal(target, other, timeline, follow, atLeast, backup, system, branches, databases);
+    }
+
+    public RecoveryGoal withTimeline(TimelineId other) {
+        return new RecoveryGoal(target, inclusion, other, follow, atLeast, backup, system, branches, databases);
+    }
+
+    public RecoveryGoal withFollow(Follow other) {
+        return new RecoveryGoal(target, inclusion, timeline, other, atLeast, backup, system, branches, databases);
+    }
+
+    public RecoveryGoal withBackup(BackupLabel other) {
+        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, other, system, branches, databases);
+    }
+
+    public RecoveryGoal withSystem(SystemIdentifier other) {
+        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, other, branches, databases);
+    }
+
+    public RecoveryGoal withDatabases(List<String> other) {
+        return new RecoveryGoal(target, inclusion, timeline, follow, atLeast, backup, system, branches, other);
+    }
+}
