@@ -42,6 +42,9 @@ import reactor.core.publisher.Mono;
 
 /** Reads the {@link SystemLife} of the systems in one repository. */
 public final class SystemLives {
+    /** So many segments are searched for the first transaction of a system. */
+    private static final long SEARCHED_SEGMENTS = 64;
+
     private final SealedObjects objects;
     private final List<Inventory> inventories;
     private final Map<SystemIdentifier, List<ObjectName>> admissions;
@@ -149,6 +152,7 @@ public final class SystemLives {
                     : LogFactsField.atLeast(first)
                             .map(LogFacts::ends)
                             .map(LogFacts.Ends::from)
+                            .or(() -> times.firstTransaction(beginning(wal, segment, size)))
                             .or(() -> WalTimes.written(first))
                             .orElse(null);
             if (first != null && from != null) {
@@ -166,6 +170,13 @@ public final class SystemLives {
             }
         }
         return life;
+    }
+
+    /** The first segments may have no commit. The time of their archiving is no beginning, because they may have waited for hours. */
+    private static List<LogSpan> beginning(SegmentRuns wal, WalSegmentName first, WalSegmentSize size) {
+        Lsn from = first.start(size);
+        return LogSpan.between(
+                wal.spans(first.timeline(), size), from, from.plus(SEARCHED_SEGMENTS * size.bytes()), size);
     }
 
     /** Returns the last commit on any timeline that is not abandoned, or {@code known} if that is later. */

@@ -61,6 +61,14 @@ public record WalTimes(ArchivedLog log) {
                 .flatMap(facts -> SegmentEnding.completeUntil(facts).or(() -> written(facts)));
     }
 
+    /** Returns when the first transaction in these spans ended. */
+    public Optional<Instant> firstTransaction(List<LogSpan> way) {
+        return awaitOptional(log.forwards(way, facts -> facts.ends() != null)
+                .mapNotNull(found -> found.facts().ends())
+                .map(LogFacts.Ends::from)
+                .next());
+    }
+
     /** @param way the spans of one path, the oldest first */
     public Optional<Instant> lastCommit(List<LogSpan> way) {
         return inLastPieces(way, XactData.Commit.class::isInstance).or(() -> last(way, facts -> List.of()));
