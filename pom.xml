@@ -76,6 +76,9 @@
     <class-data.skip>false</class-data.skip>
     <unit.skip>false</unit.skip>
     <unit.forks>2</unit.forks>
+    <!-- JUnit's tags of the unit tests that run, and of those that are left out. The profile "full" leaves none out. -->
+    <unit.only/>
+    <unit.without>slow</unit.without>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -175,15 +178,90 @@
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
-        <artifactId>pipeline</artifactId>
+        <artifactId>base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>postgres</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>repository</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>repository</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>archive</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>restore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>restore</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>maintenance</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>maintenance</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.tidemark</groupId>
+        <artifactId>tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.tidemark</groupId>
         <artifactId>pipeline</artifactId>
         <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
       </dependency>
 
       <dependency>
@@ -731,7 +809,10 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine}</argLine>
+          <!-- Unit tests end before the optimizing compiler pays off. -->
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <groups>${unit.only}</groups>
+          <excludedGroups>${unit.without}</excludedGroups>
           <!-- With several processes, Maven's own one looks for the tests. .mvn/jvm.config keeps BlockHound out of it. -->
           <forkCount>${unit.forks}</forkCount>
           <skip>${unit.skip}</skip>
@@ -758,6 +839,13 @@
         <forbiddenapis.skip>true</forbiddenapis.skip>
         <enforcer.skip>true</enforcer.skip>
         <class-data.skip>true</class-data.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pfull verify: also the unit tests with the tag "slow", and all scenarios -->
+      <id>full</id>
+      <properties>
+        <unit.without/>
       </properties>
     </profile>
     <profile>

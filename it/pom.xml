@@ -20,7 +20,19 @@
     </dependency>
     <dependency>
       <groupId>io.tidemark</groupId>
-      <artifactId>pipeline</artifactId>
+      <artifactId>postgres</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>repository</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>backup</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -64,7 +64,7 @@ final class ManualCommandsTest {
     void listedCommands_nameTestsThatExist() throws IOException {
         Set<String> tests = new TreeSet<>();
         for (String module : List.of("kmip", "crypto", "sinks", "pipeline", "it", "deploy/packages")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/test/java"))) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
                 files.map(file -> file.getFileName().toString().replace(".java", ""))
                         .forEach(tests::add);
             }

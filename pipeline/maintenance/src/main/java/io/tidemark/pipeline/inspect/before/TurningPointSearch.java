@@ -1,0 +1,236 @@
+package io.tidemark.pipeline.inspect.before;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.names.DropSearch;
+import io.tidemark.pipeline.catalog.names.RemovedObjects;
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.catalog.rows.RowSearch;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.inspect.find.ArchivedPath;
+import io.tidemark.pipeline.wal.RowChange;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Searches one repository for the newest transaction that ran a given DROP or TRUNCATE, or for those that may have run a DELETE or an
+ * UPDATE. Searches along one timeline: the one that the user names, or the one that a restore to the newest moment follows.
+ */
+public final class TurningPointSearch {
+    private static final int MOST_OTHERS = 10;
+    private static final int MOST_NAMES = 5;
+
+    private final String repository;
+    private final ArchivedLog log;
+    private final ArchivedPath path;
+    private final DropSearch removals;
+    private final RowSearch rows;
+
+    private TurningPointSearch(
+            String repository, ArchivedLog log, ArchivedPath path, Inventory inventory, Scheduler cpu) {
+        this.repository = repository;
+        this.log = log;
+        this.path = path;
+        this.removals = new DropSearch(log, inventory, cpu);
+        this.rows = new RowSearch(log, inventory, path.spans(), cpu);
+    }
+
+    /**
+     * Returns the position before the statement. Fails with {@link RefusedForSafety} if no transaction matches; the message
+     * names similar objects.
+     *
+     * @param systems where to search, in this order; empty if the repository has only one. A DELETE or an UPDATE is searched only in the first
+     * @param choice is asked if it is not certain which transaction ran a DELETE or an UPDATE
+     */
+    public static TurningPoint find(
+            Repository repository,
+            List<SystemIdentifier> systems,
+            Along asked,
+            UndoneStatement statement,
+            Candidates.Choice choice,
+            Scheduler cpu) {
+        try {
+            return findIn(repository, systems.isEmpty() ? null : systems.get(0), asked, statement, choice, cpu);
+        } catch (RefusedForSafety notThere) {
+            if (systems.size() > 1 && statement.rows().isEmpty()) {
+                try {
+                    return find(repository, systems.subList(1, systems.size()), asked, statement, choice, cpu);
+                } catch (RefusedForSafety neither) {
+                    notThere.addSuppressed(neither);
+                }
+            }
+            throw notThere;
+        }
+    }
+
+    /**
+     * The timeline that is searched.
+     *
+     * @param timeline null for the newest one
+     * @param chosen whether the user has asked for it, so that it does not matter if another one was in use beside it
+     */
+    public record Along(@Nullable TimelineId timeline, boolean chosen) {}
+
+    private static TurningPoint findIn(
+            Repository repository,
+            @Nullable SystemIdentifier system,
+            Along asked,
+            UndoneStatement statement,
+            Candidates.Choice choice,
+            Scheduler cpu) {
+        Supplier<RefusedForSafety> noWal = () -> new RefusedForSafety(
+                repository + " has no WAL" + (asked.timeline() == null ? "" : " of that timeline")
+                        + ", so the statement cannot be found",
+                "tidemark info shows what the repository has");
+        ArchivedLog log = awaitOptional(ArchivedLog.of(repository, system)).orElseThrow(noWal);
+        List<LogSpan> spans = await(log.spans());
+        if (spans.size() > 1 && !asked.chosen()) {
+            TimelinesInUse inUse = new RecoveryReader(new Inventory(repository, log.system())).inUse();
+            if (inUse.isUndecided()) {
+                throw ParallelTimelines.undecided(inUse.newest().orElseThrow(), inUse.parallel(), List.of());
+            }
+        }
+        return of(repository.name(), log, spans, asked.timeline(), cpu)
+                .orElseThrow(noWal)
+                .find(statement, choice);
+    }
+
+    /**
+     * Returns the search; empty if there is no WAL.
+     *
+     * @param timeline null for the newest one that is not abandoned
+     */
+    static Optional<TurningPointSearch> of(
+            String repository, ArchivedLog log, List<LogSpan> spans, @Nullable TimelineId timeline, Scheduler cpu) {
+        Inventory inventory = new Inventory(log.objects(), log.system());
+        return ArchivedPath.all(
+                        log,
+                        inventory,
+                        spans.stream()
+                                .filter(span ->
+                                        timeline == null || span.timeline().compareTo(timeline) <= 0)
+                                .toList())
+                .stream()
+                .filter(path -> timeline == null || path.timeline().equals(timeline))
+                .findFirst()
+                .map(path -> new TurningPointSearch(repository, log, path, inventory, cpu));
+    }
+
+    TurningPoint find(UndoneStatement statement, Candidates.Choice choice) {
+        Optional<RowChange.Kind> kind = statement.rows();
+        if (kind.isEmpty()) {
+            return newestRemoval(statement);
+        }
+        Candidates candidates = new CandidateSearch(repository, log, path, rows).find(statement, kind.get());
+        RemovedObjects chosen = candidates.isCertain() ? candidates.listed().get(0) : choice.of(candidates);
+        return withLaterCommits(chosen, chosen.lsn(), List.of());
+    }
+
+    private TurningPoint newestRemoval(UndoneStatement statement) {
+        List<LogSpan> way = path.spans();
+        List<TurningPoint.Other> found = removals.newestFirst(way, statement.wanted())
+                .filter(statement::isOf)
+                .limit(1 + MOST_OTHERS)
+                .map(removed -> new TurningPoint.Other(removed, removals.lastPositionWith(way, removed)))
+                .toList();
+        Lsn newest = found.isEmpty() ? Lsn.INVALID : found.get(0).position();
+        // A segment that could not be read may hold a later statement of the same kind, or the only one.
+        Optional<TidemarkException> skipped = log.firstUnreadable(
+                segment -> segment.end(path.size()).isAfter(newest),
+                "may hold " + (found.isEmpty() ? "the " : "a later ") + statement + ", and",
+                found.isEmpty()
+                        ? "--time or --lsn restores to a point in the WAL before it"
+                        : "--lsn " + newest + " --exclusive restores to just before the last one that was found");
+        if (skipped.isPresent()) {
+            throw skipped.get();
+        }
+        if (found.isEmpty()) {
+            throw new RefusedForSafety(
+                    "no " + statement + " was found in the WAL that repository \"" + repository + "\" has, "
+                            + way.get(0).first() + " to "
+                            + way.get(way.size() - 1).last(),
+                    hint(
+                            statement,
+                            removals.newestFirst(way, WantedName.ANY)
+                                    .limit(1000)
+                                    .toList()));
+        }
+        return withLaterCommits(found.get(0).removed(), newest, found.subList(1, found.size()));
+    }
+
+    /** Counts the transactions that were committed after a position, without the one that removed the object. */
+    private TurningPoint withLaterCommits(RemovedObjects removed, Lsn position, List<TurningPoint.Other> others) {
+        AtomicLong later = new AtomicLong();
+        AtomicReference<@Nullable Instant> until = new AtomicReference<>();
+        BiConsumer<Long, Instant> add = (commits, last) -> {
+            later.addAndGet(commits);
+            until.updateAndGet(known -> known == null || last.isAfter(known) ? last : known);
+        };
+        awaitEach(log.forwards(path.between(position, LogSpan.END), facts -> facts.ends() != null), found -> {
+            LogFacts.Ends ends = requireNonNull(found.facts().ends());
+            // The records around the removal are read one by one. The commit of a DROP DATABASE can be in the next
+            // segment.
+            if (!found.segment().start(path.size()).isAfter(removed.segment().end(path.size()))) {
+                awaitDone(log.records(found.segment(), record -> {
+                    if (!record.start().lsn().isBefore(position)
+                            && !record.start().lsn().equals(removed.lsn())
+                            && record.xid() != removed.xid()
+                            && MainData.of(record) instanceof XactData.Commit commit) {
+                        add.accept(1L, commit.completion().time());
+                    }
+                }));
+            } else if (ends.commits() > 0) {
+                add.accept(ends.commits(), ends.to());
+            }
+        });
+        return new TurningPoint(
+                repository, log.system(), removed, position, path.timeline(), later.get(), until.get(), others);
+    }
+
+    private static String hint(UndoneStatement statement, List<RemovedObjects> all) {
+        String names = all.stream()
+                .flatMap(one -> one.objects().stream()
+                        .filter(object -> object.name() != null)
+                        .map(object -> new Near(
+                                statement.wanted().distance(object),
+                                object.how() + " " + (one.isDatabase() ? "database " : "") + object)))
+                .sorted(Comparator.comparingInt(Near::distance))
+                .map(Near::text)
+                .distinct()
+                .limit(MOST_NAMES)
+                .collect(Collectors.joining(", "));
+        return names.isEmpty()
+                ? "nothing was dropped or truncated there; tidemark wal find shows commits and restore points"
+                : "there were: " + names + "; tidemark wal find --dropped lists all";
+    }
+
+    /** A removed object, with the distance between its name and the one that was searched for. */
+    private record Near(int distance, String text) {}
+}

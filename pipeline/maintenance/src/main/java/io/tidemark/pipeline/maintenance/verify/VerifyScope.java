@@ -1,0 +1,226 @@
+package io.tidemark.pipeline.maintenance.verify;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.Damage;
+import io.tidemark.pipeline.catalog.damage.NeededWal;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.sinks.ObjectName;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
+
+/** What one pass of {@code verify} has to read of one system, divided into units. Closing it frees its temporary file. */
+final class VerifyScope implements AutoCloseable {
+    private final Repository repository;
+    private final SealedObjects objects;
+    private final Inventory system;
+    private final VerifyRequest request;
+    private final Clock clock;
+    private final NeededChunks needs;
+    private final List<BackupLabel> backups;
+    private final NeededWal needed;
+    private final @Nullable ArchivedWal wal;
+
+    /** Backups of which the manifest or a layout cannot be read. */
+    private final Set<BackupLabel> unread = new HashSet<>();
+
+    private final Map<CatalogName, Long> storedCaptures = new LinkedHashMap<>();
+
+    VerifyScope(Repository repository, Inventory system, VerifyRequest request, Clock clock, Scheduler cpu) {
+        this.repository = repository;
+        this.objects = request.digests() == VerifyRequest.Digests.ALL
+                ? repository.objects()
+                : repository.objects().withoutDigests();
+        this.system = system;
+        this.request = request;
+        this.clock = clock;
+        BackupLabel asked = request.backup();
+        List<RootInfo.Backup> chosen = system.backups().stream()
+                .filter(backup ->
+                        backup.state() == RootInfo.State.COMPLETE || backup.state() == RootInfo.State.UNREADABLE)
+                .filter(backup -> asked == null
+                        ? system.unexpired().contains(backup.label())
+                        : backup.label().equals(asked))
+                .toList();
+        this.backups = chosen.stream().map(RootInfo.Backup::label).toList();
+        this.needed = new NeededWal(
+                chosen.stream()
+                        .map(RootInfo.Backup::header)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                system.expiredWal());
+        WalSegmentSize size = Healing.sizeOf(system);
+        this.wal = size == null ? null : new ArchivedWal(objects, system, size, this::isWanted, clock);
+        this.needs = new NeededChunks(objects, system.system(), request.spill(), request.digests(), cpu);
+    }
+
+    private boolean isWanted(WalSegmentName segment) {
+        return request.backup() == null
+                ? needed.has(segment)
+                : needed.backups().stream().anyMatch(backup -> NeededWal.isOwn(backup, new LogSpan(segment, segment)));
+    }
+
+    /**
+     * Reads the manifests and their layouts, and looks for missing objects. Every shard needs that to know its work.
+     *
+     * @param verified what earlier runs have read
+     */
+    void begin(Set<String> verified, Verdicts verdicts) {
+        backups.forEach(label -> verdicts.add(Unit.Result.guarded(() -> readManifest(label))));
+        needs.readLayouts();
+        needs.packs().forEach(pack -> unread.addAll(needs.labels(pack.withoutLayout)));
+        MissingObjects missing = new MissingObjects(repository, system, clock.instant());
+        List<Damage> found = new ArrayList<>(missing.manifests());
+        found.addAll(missing.histories(needed));
+        if (wal != null) {
+            found.addAll(missing.wal(needed, wal.size(), verified));
+        } else if (!system.segments().timelines().isEmpty()) {
+            verdicts.add(Unit.Result.unchecked(new IntegrityFailed("the WAL of system " + system.system()
+                    + " was not read: no backup and none of its first segments says how large a segment is")));
+        }
+        found.stream()
+                .filter(damage -> request.share().has(ArchivedWal.sharedAs(damage.object())))
+                .forEach(verdicts::add);
+        // Captures are stored before what needs them, so they are listed last.
+        for (String part : List.of("/tde/", "/tde-keys/")) {
+            awaitEach(
+                    objects.list(system.system() + part),
+                    object -> ObjectNames.parse(object.name())
+                            .ifPresent(name -> storedCaptures.put(name.original(), object.sizeBytes())));
+        }
+    }
+
+    private Unit.Result readManifest(BackupLabel label) {
+        CatalogName manifest = new CatalogName.Manifest(system.system(), label);
+        unread.add(label);
+        RuntimeException failure = Unit.damageOf(objects, () -> needs.add(label));
+        if (failure == null) {
+            unread.remove(label);
+        }
+        return Unit.Result.of(manifest, failure == null ? null : Damage.of(manifest, failure, clock.instant()));
+    }
+
+    List<Unit> units() {
+        List<Unit> units = new ArrayList<>();
+        storedCaptures.forEach((capture, bytes) -> {
+            if (request.backup() == null || isOfBackup(capture)) {
+                units.add(small(capture, bytes, this::ofCapture));
+            }
+        });
+        system.histories().stream().filter(needed::has).forEach(timeline -> units.add(history(timeline)));
+        needs.packs()
+                .forEach(pack -> units.add(
+                        PackVerification.unit(objects, needs, pack, repository.derivations()::pages, unread, clock)));
+        if (wal != null) {
+            units.addAll(wal.units());
+            units.addAll(new UnfinishedWal(objects, system, wal.size(), clock).units(this::isWanted));
+        }
+        if (request.backup() == null && system.rivals() > 0) {
+            awaitEach(
+                    objects.list(ObjectNames.rivalPrefix(system.system())),
+                    object -> ObjectNames.parse(object.name())
+                            .filter(CatalogName.Rival.class::isInstance)
+                            .ifPresent(rival -> units.add(small(rival, object.sizeBytes(), damage -> damage))));
+        }
+        return units;
+    }
+
+    private boolean isOfBackup(CatalogName capture) {
+        return needs.captures().contains(capture instanceof CatalogName.CaptureKeys keys ? keys.files() : capture);
+    }
+
+    private Unit small(CatalogName object, long bytes, UnaryOperator<Damage> completing) {
+        return Unit.of(object, bytes, () -> {
+            RuntimeException failure =
+                    Unit.damageOf(objects, () -> awaitDone(Buffers.drained(objects.file(object.objectName()))));
+            return Unit.Result.of(
+                    object, failure == null ? null : completing.apply(Damage.of(object, failure, clock.instant())));
+        });
+    }
+
+    private Unit history(TimelineId timeline) {
+        CatalogName history = new CatalogName.History(system.system(), timeline);
+        return Unit.of(history, 0, () -> {
+            RuntimeException failure =
+                    Unit.damageOf(objects, () -> awaitDone(StoredHistory.read(objects, system.system(), timeline)));
+            return Unit.Result.of(history, failure == null ? null : Damage.of(history, failure, clock.instant()));
+        });
+    }
+
+    private Damage ofCapture(Damage damage) {
+        return wal == null ? damage : damage.withSegments(wal.usersOf(damage.object()));
+    }
+
+    /** Adds the captures that manifests or the segments that were read name, and that are missing or have lost their internal keys. */
+    void end(Verdicts verdicts) {
+        Stream.concat(needs.captures().stream(), wal == null ? Stream.empty() : wal.captures().stream())
+                .distinct()
+                .flatMap(capture ->
+                        storedCaptures.containsKey(capture) ? lostKeys(capture).stream() : Stream.of(capture))
+                .forEach(missing -> verdicts.add(ofCapture(Damage.missing(missing, clock.instant()))));
+    }
+
+    /** A capture that cannot be read is reported by its own unit. */
+    private Optional<CatalogName> lostKeys(CatalogName stored) {
+        if (!(stored instanceof CatalogName.Capture capture)) {
+            return Optional.empty();
+        }
+        CatalogName keys = capture.keys();
+        return storedCaptures.containsKey(keys)
+                ? Optional.empty()
+                : awaitOptional(new CaptureReader(objects, capture.system())
+                        .hadKeys(capture.node(), capture.capture())
+                        .onErrorComplete(Unreadable::isAboutOneObject)
+                        .filter(had -> had)
+                        .map(had -> keys));
+    }
+
+    /** Whether a name is that of a segment which should be there. Its entry in the list of verified objects is the proof of that. */
+    boolean isMissingWal(String name) {
+        return ObjectNames.parse(ObjectName.of(name))
+                .map(CatalogName::walSegment)
+                .filter(segment -> needed.has(segment) && !system.segments().contains(segment))
+                .isPresent();
+    }
+
+    boolean isComplete() {
+        return unread.isEmpty();
+    }
+
+    List<BackupLabel> backups() {
+        return backups;
+    }
+
+    @Override
+    public void close() {
+        needs.close();
+    }
+}

@@ -1,0 +1,93 @@
+package io.tidemark.pipeline.catalog.names;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.names.CatalogLog.Inspected;
+import io.tidemark.pipeline.catalog.names.NameSources.Stretch;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.wal.heap.CatalogChange;
+import io.tidemark.pipeline.wal.heap.NamingCatalog;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.Stream;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Finds the transactions that dropped or truncated something, with the names that the objects had at that time. The names come
+ * from the backup before the transaction, and from the log since that backup. WAL that is missing in the archive is skipped.
+ */
+public final class DropSearch {
+    private final ArchivedLog log;
+
+    private final NameSources sources;
+
+    public DropSearch(ArchivedLog log, Inventory inventory, Scheduler cpu) {
+        this.log = log;
+        this.sources = new NameSources(log, inventory, cpu);
+    }
+
+    /**
+     * Returns the transactions, newest first, each with only those objects that fit. The stream reads and waits as it is consumed.
+     *
+     * @param way spans of one path through the timelines, the oldest first, without overlaps
+     */
+    public Stream<RemovedObjects> newestFirst(List<LogSpan> way, WantedName wanted) {
+        List<Stretch> stretches = new ArrayList<>(sources.stretches(way));
+        Collections.reverse(stretches);
+        return stretches.stream().flatMap(stretch -> in(way, stretch, wanted));
+    }
+
+    /**
+     * Returns the last position at which everything that was removed still exists: a recovery that stops before the record at
+     * this position has it. For relations that is the record of the commit. For a database it is one of the first records of
+     * the drop.
+     *
+     * @param way as for {@link #newestFirst}
+     */
+    public Lsn lastPositionWith(List<LogSpan> way, RemovedObjects removed) {
+        return removed.isDatabase()
+                ? new DatabaseDrop(
+                                log,
+                                removed.segment(),
+                                new LogFacts.DatabaseRemoval(removed.lsn(), removed.xid(), removed.database()))
+                        .begin(way)
+                : removed.lsn();
+    }
+
+    private Stream<RemovedObjects> in(List<LogSpan> way, Stretch stretch, WantedName wanted) {
+
+        List<LogSpan> spans = LogSpan.between(way, stretch.namesFrom(), stretch.end(), log.segmentSize());
+        CatalogLog catalogs = new CatalogLog(sources.wal(spans));
+        List<Inspected> stored = catalogs.stored();
+        WalSegmentName last = stored.stream()
+                .filter(Inspected::removes)
+                .map(Inspected::segment)
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        if (last == null) {
+            return Stream.empty();
+        }
+        KnownNames names = new KnownNames();
+        CatalogFiles files = new CatalogFiles(EnumSet.allOf(NamingCatalog.class));
+
+        for (CatalogChange row : sources.stored(stretch)) {
+            names.add(row);
+            files.addStored(row);
+        }
+        return new Replay(log, names, stretch.from(), stretch.end())
+                .newestFirst(catalogs.completed(stored, files, segment -> segment.compareTo(last) <= 0))
+                .map(removed -> removed.with(removed.objects().stream()
+                        .filter(object -> wanted.fits(removed.databaseName(), object))
+                        .toList()))
+                .filter(removed -> !removed.objects().isEmpty())
+                .filter(removed -> wanted.what() != WantedName.What.SCHEMA
+                        || new SchemaDrop(log, files, removed)
+                                .isConfirmed(LogSpan.between(
+                                        spans, Lsn.INVALID, removed.lsn().plus(1), log.segmentSize())));
+    }
+}

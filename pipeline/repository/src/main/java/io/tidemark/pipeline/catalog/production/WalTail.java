@@ -1,0 +1,79 @@
+package io.tidemark.pipeline.catalog.production;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitList;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.catalog.spans.StreamedWal;
+import java.util.List;
+import java.util.NavigableSet;
+
+/**
+ * The WAL at the end of a system's archive, by a few short listings that every kind of store can do.
+ *
+ * @param segments how many were listed
+ * @param digest changes if an object comes or goes
+ */
+record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long digest) {
+    private static final int NEARLY_FULL = 16;
+
+    /** Lists the streamed pieces, and the directories from the last one that an inventory knows. */
+    static WalTail of(SealedObjects objects, Inventory system) {
+        StreamedWal streamed = new StreamedWal();
+        // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
+        long digest = await(new StreamedSegments(objects, system.system())
+                .pieces()
+                .doOnNext(streamed::add)
+                .reduce(0L, (sum, piece) -> sum + piece.hashCode()));
+        SegmentRuns archived = new SegmentRuns();
+        long segments = 0;
+        WalSegmentSize size = system.segmentSize();
+        for (TimelineId timeline : growing(system)) {
+            WalSegmentName last =
+                    system.segments().extent(timeline).map(LogSpan::last).orElse(null);
+            for (int run = 0; ; run++) {
+                String prefix = last == null
+                        ? ObjectNames.walPrefix(system.system(), timeline)
+                        : ObjectNames.runPrefix(system.system(), new WalSegmentName(timeline, last.log() + run, 0));
+                List<WalSegmentName> found = awaitList(objects.names(prefix).mapNotNull(ObjectNames::archivedSegment));
+                found.forEach(segment -> archived.add(segment, 0));
+                segments += found.size();
+                // Segments are archived side by side, so the next directory may begin shortly before this one is full.
+                if (last == null
+                        || size == null
+                        || found.isEmpty()
+                        || found.get(found.size() - 1).segment() < size.segmentsPerLogId() - NEARLY_FULL) {
+                    break;
+                }
+            }
+        }
+        return new WalTail(archived, streamed, segments, digest + segments);
+    }
+
+    /** Returns the two newest timelines that are not abandoned: the newest one may be a trial beside production. */
+    private static List<TimelineId> growing(Inventory system) {
+        NavigableSet<TimelineId> all = system.segments().timelines();
+        all.addAll(system.histories());
+        all.add(TimelineId.FIRST);
+        all.removeAll(system.marks().abandoned());
+        return all.descendingSet().stream().limit(2).toList();
+    }
+
+    /** Returns an inventory with this WAL added. */
+    Inventory after(Inventory system, SealedObjects objects) {
+        WalSegmentSize size = system.segmentSize();
+        if (size == null) {
+            return new Inventory(objects, system.system());
+        }
+        archived.leaveOut(size);
+        return system.through(objects, archived, streamed, size);
+    }
+}

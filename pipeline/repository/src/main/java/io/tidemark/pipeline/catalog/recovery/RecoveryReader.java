@@ -1,0 +1,204 @@
+package io.tidemark.pipeline.catalog.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.damage.KnownDamage;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.needs.KnownTimeline;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@link RecoveryModel} of one system from its inventory, and adds the times that only the WAL has. For one thread. */
+public final class RecoveryReader {
+    private final Inventory system;
+    private final List<Header> backups;
+    private final Map<TimelineId, StoredHistory> histories;
+
+    /** Reads the history files. One that is corrupt counts as missing. */
+    public RecoveryReader(Inventory system) {
+        this.system = system;
+        this.backups = system.backups().stream()
+                .filter(RootInfo.Backup::isKept)
+                .map(backup -> requireNonNull(backup.header()))
+                .toList();
+        this.histories = system.readHistories((timeline, why) -> Unreadable.isAboutOneObject(why));
+    }
+
+    /** Returns a new model with all WAL that is stored or streamed, also if it is known to be corrupt. */
+    public RecoveryModel model(WalSegmentSize size) {
+        return new RecoveryModel(
+                new Timelines(
+                                histories,
+                                wal(system, size, histories.values()),
+                                backups.stream().map(Header::timeline).toList(),
+                                size)
+                        .withAbandoned(system.marks().abandoned()),
+                backups);
+    }
+
+    private RecoveryModel model() {
+        return model(backups.get(0).cluster().segmentSize());
+    }
+
+    /** Returns a copy of the segments that are stored in any form, or streamed. */
+    public static SegmentRuns wal(Inventory system, WalSegmentSize size, Collection<StoredHistory> histories) {
+        SegmentRuns wal = system.segments().copy();
+        wal.leaveOut(size);
+        system.streamed()
+                .addTo(
+                        wal,
+                        size,
+                        system.normalSegments()::contains,
+                        histories.stream().map(StoredHistory::history).toList());
+        return wal;
+    }
+
+    /** Returns the period on the way to the latest state. Fails as the store does, and as {@link RecoveryModel#newest} does. */
+    public RecoveryWindow window() {
+        if (backups.isEmpty()) {
+            return nothing(system.segments(), null);
+        }
+        RecoveryModel model = model();
+        return window(model, model.newest());
+    }
+
+    /** Returns the period along one path. Corrupt backups and corrupt WAL count as missing. */
+    public RecoveryWindow window(RecoveryModel model, TimelinePath path) {
+        WalSegmentSize size = model.timelines().size();
+        KnownDamage damage = system.damage();
+        RecoveryModel.Reach reach = model.without(damage).reach(path).orElse(null);
+        if (reach == null) {
+            return nothing(model.timelines().wal(), size);
+        }
+        WalReach wal = reach.wal();
+        WalSegmentName next = path.segmentAt(wal.end(size), size);
+        // Damage at the very end of the archive has no later WAL, and is a gap all the same.
+        List<WalSegmentName> missing = wal.gaps().isEmpty() && damage.blocks(next)
+                ? List.of(next)
+                : wal.gaps().stream().map(WalReach.Gap::first).toList();
+        // A standby may lag, so the end of its backup does not say which commits the archive has.
+        Header base = reach.leading().stream()
+                .filter(backup -> !wal.endsInOwnSegmentOf(backup))
+                .reduce((earlier, later) -> later)
+                .orElse(reach.leading().get(0));
+        WalTimes times = new WalTimes(system.objects(), system.system(), size);
+        List<LogSpan> way = model.timelines().along(path, base.redo(), wal.end(size));
+        Instant stopped = reach.whole().get(reach.whole().size() - 1).stop().time();
+        return new RecoveryWindow(
+                system.system(),
+                reach.whole().size(),
+                stopped,
+                reach.leading().stream()
+                        .map(backup -> backup.stop().time())
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow(),
+                (missing.isEmpty() ? times.lastCommitOrRestorePoint(way) : times.lastCommit(way))
+                        .filter(base.stop().time()::isBefore)
+                        .orElse(base.stop().time()),
+                Optional.ofNullable(wal.through())
+                        .flatMap(times::ended)
+                        .filter(stopped::isBefore)
+                        .orElse(stopped),
+                missing,
+                newestWal(model.timelines().wal()),
+                size,
+                damage.findings().size());
+    }
+
+    private RecoveryWindow nothing(SegmentRuns wal, @Nullable WalSegmentSize size) {
+        return new RecoveryWindow(
+                system.system(),
+                0,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                newestWal(wal),
+                size,
+                system.damage().findings().size());
+    }
+
+    private @Nullable WalSegmentName newestWal(SegmentRuns wal) {
+        return wal.timelines().descendingSet().stream()
+                .filter(timeline -> !system.marks().abandoned().contains(timeline))
+                .findFirst()
+                .flatMap(wal::extent)
+                .map(LogSpan::last)
+                .orElse(null);
+    }
+
+    /** Returns the timelines that a restore may end on. Fails as {@link #window()} does. */
+    public TimelinesInUse inUse() {
+        if (backups.isEmpty() || system.timelines().size() < 2) {
+            return TimelinesInUse.NO_CHOICE;
+        }
+        RecoveryModel model = model();
+        TimelinePath newest = model.newest();
+        ParallelTimelines search =
+                new ParallelTimelines(system.objects(), system.system(), model, timeline -> Optional.empty());
+        List<ParallelTimelines.Parallel> parallel = search.beside(newest);
+        List<TimelinesInUse.Line> lines = parallel.isEmpty()
+                ? List.of()
+                : Stream.concat(
+                                Stream.of(newest),
+                                parallel.stream().flatMap(one -> model.timelines().path(one.timeline()).stream()))
+                        .map(path -> new TimelinesInUse.Line(path, window(model, path)))
+                        .toList();
+        List<String> stillWritten = new ArrayList<>();
+        for (TimelineId timeline : system.marks().abandoned()) {
+            search.useAfter(
+                            newest,
+                            timeline,
+                            system.marks().abandonedSince(timeline).orElseThrow())
+                    .ifPresent(sign -> stillWritten.add(
+                            "timeline " + timeline.number() + " was used after it had been abandoned: " + sign));
+        }
+        return new TimelinesInUse(
+                newest.timeline(), lines, parallel, system.marks().abandoned(), stillWritten);
+    }
+
+    /** Returns each timeline with its history and the time of its last WAL. What cannot be read counts as unknown. */
+    public List<KnownTimeline> knownTimelines() {
+        WalSegmentSize size = system.segmentSize();
+        SegmentRuns wal = size == null ? system.segments() : wal(system, size, histories.values());
+        SortedSet<TimelineId> all = wal.timelines();
+        system.timelines().forEach(timeline -> all.add(timeline.timeline()));
+        List<KnownTimeline> known = new ArrayList<>();
+        for (TimelineId timeline : all) {
+            Optional<StoredHistory> history = Optional.ofNullable(histories.get(timeline));
+            LogSpan span = wal.extent(timeline).orElse(null);
+            Optional<Instant> written = span == null
+                    ? history.map(StoredHistory::begun)
+                    : Optional.ofNullable(size)
+                            .flatMap(bytes -> new WalTimes(system.objects(), system.system(), bytes).facts(span.last()))
+                            .flatMap(WalTimes::written);
+            known.add(new KnownTimeline(
+                    system.system(),
+                    timeline,
+                    history.map(StoredHistory::history).orElse(null),
+                    written.orElse(null)));
+        }
+        return known;
+    }
+}

@@ -1,0 +1,143 @@
+package io.tidemark.pipeline.catalog.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.production.RepeatedLook;
+import io.tidemark.pipeline.catalog.testing.Backups;
+import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
+import io.tidemark.pipeline.catalog.testing.Wal;
+import java.time.Instant;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** The period to which a repository can restore a cluster, as monitoring shows it. */
+final class RecoveryReaderTest {
+    private static final Instant FIRST = Instant.parse("2026-11-20T02:00:00Z");
+    private static final Instant SECOND = Instant.parse("2026-11-27T02:00:00Z");
+    private static final Instant LATER = Instant.parse("2026-11-28T09:30:00Z");
+
+    private final TestRepository repository = new TestRepository();
+
+    private static Header online(String label, String redo, String stop, Instant time) {
+        return Backups.header(
+                label, 1, redo, stop, time.toString(), BackupOrigin.PRIMARY, "START WAL LOCATION: x\n", null);
+    }
+
+    private void backups() {
+        TestBackup.ofDirectory(online("20261120T020000Z-0a1b2c", "0/3000028", "0/3000130", FIRST))
+                .store(repository);
+        TestBackup.ofDirectory(online("20261127T020000Z-0a1b2c", "0/6000028", "0/6000130", SECOND))
+                .store(repository);
+    }
+
+    private void archivedLater(int timeline, long number) {
+        repository.put(
+                ObjectNames.segment(Backups.SYSTEM, Wal.segment(timeline, number)),
+                new byte[] {1, 2, 3},
+                UnaryOperator.identity(),
+                LATER);
+    }
+
+    private RecoveryWindow span() {
+        return new RecoveryReader(new Inventory(repository.objects(), Backups.SYSTEM)).window();
+    }
+
+    @Test
+    void walWithoutGaps_isRestorableFromTheFirstBackupToTheLastSegment() {
+        backups();
+        repository.wal(1, 3, 7);
+        archivedLater(1, 8);
+
+        RecoveryWindow span = span();
+
+        assertThat(span.backups()).isEqualTo(2);
+        assertThat(span.lastBackup()).isEqualTo(SECOND);
+        assertThat(span.from()).isEqualTo(FIRST);
+        assertThat(span.archived()).isEqualTo(LATER);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
+        assertThat(span.gaps()).isZero();
+        assertThat(span.newestWal()).isEqualTo(Wal.segment(1, 8));
+    }
+
+    @Test
+    void gapBehindTheLastBackup_endsWhatIsRecoverableThere() {
+        backups();
+        repository.wal(1, 3, 7);
+        archivedLater(1, 9);
+
+        RecoveryWindow span = span();
+
+        assertThat(span.archived()).isEqualTo(TestRepository.ARCHIVED);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
+        assertThat(span.gaps()).isEqualTo(1);
+        assertThat(span.newestWal()).isEqualTo(Wal.segment(1, 9));
+    }
+
+    @Test
+    void gapBetweenTwoBackups_leavesTheTimeFromTheSecondOneOn() {
+        backups();
+        repository.wal(1, 3, 4).wal(1, 6, 7);
+
+        assertThat(span().from()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void backupWithoutItsOwnWal_isNotCounted() {
+        backups();
+        repository.wal(1, 3, 5);
+
+        RecoveryWindow span = span();
+
+        assertThat(span.backups()).isEqualTo(1);
+        assertThat(span.lastBackup()).isEqualTo(FIRST);
+    }
+
+    @Test
+    void promotion_isFollowed() {
+        backups();
+        repository
+                .wal(1, 3, 7)
+                .history(2, "1\t0/7000100\tno recovery target specified\n")
+                .wal(2, 7, 8);
+        archivedLater(2, 9);
+
+        RecoveryWindow span = span();
+
+        assertThat(span.from()).isEqualTo(FIRST);
+        assertThat(span.archived()).isEqualTo(LATER);
+        assertThat(span.until()).as("the WAL has no commit").isEqualTo(SECOND);
+    }
+
+    @Test
+    void damagedManifest_isLeftOut() {
+        backups();
+        repository.wal(1, 3, 7);
+        BackupLabel damaged = new BackupLabel("20261128T020000Z-0a1b2c");
+        repository.store().plant(ObjectNames.manifest(Backups.SYSTEM, damaged).value(), new byte[] {1, 2, 3});
+
+        assertThat(span().lastBackup()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void walWithoutABackup_canRestoreNothing() {
+        repository.wal(1, 3, 4);
+
+        RecoveryWindow span = span();
+
+        assertThat(span.lastBackup()).isNull();
+        assertThat(span.until()).isNull();
+        assertThat(span.newestWal()).isEqualTo(Wal.segment(1, 4));
+    }
+
+    @Test
+    void emptyRepository_hasNoSpan() {
+        assertThat(new RepeatedLook().at(repository.opened(), null, LATER).window())
+                .isNull();
+    }
+}

@@ -1,0 +1,168 @@
+package io.tidemark.pipeline.restore.history;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.expiry.ExpiredWal;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.TimelineMarks;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.Timelines;
+import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
+import io.tidemark.pipeline.wal.WalFileName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What a restore can use of one system. It begins with the repository's {@link Inventory}, and the plan adds the segments that need a decision first:
+ * those under pg_tde's encryption, conflicting WAL, streamed WAL, and the WAL that only the old cluster has. No method but {@link #of} reads. Not thread-safe.
+ */
+public final class Restorable {
+    private final Inventory inventory;
+    private final SegmentRuns wal;
+    private final List<CatalogName> asFound = new ArrayList<>();
+
+    /** Conflicting backup labels and partial segments are left out, because no restore depends on them. */
+    private final NavigableMap<WalSegmentName, List<CatalogName>> rivalSegments = new TreeMap<>();
+
+    private final Map<TimelineId, List<CatalogName>> rivalHistories = new HashMap<>();
+    private UnarchivedWal unarchived = new UnarchivedWal();
+
+    private Restorable(Inventory inventory, List<CatalogName> others) {
+        this.inventory = inventory;
+        this.wal = inventory.normalSegments().copy();
+        for (CatalogName name : others) {
+            if (!(name.original() instanceof CatalogName.Rival rival)) {
+                asFound.add(name);
+                continue;
+            }
+            WalFileName file = WalFileName.parse(rival.file()).orElse(null);
+            if (file instanceof WalFileName.Segment segment) {
+                rivalSegments
+                        .computeIfAbsent(segment.name(), any -> new ArrayList<>())
+                        .add(name);
+            } else if (file instanceof WalFileName.History history) {
+                rivalHistories
+                        .computeIfAbsent(history.timeline(), any -> new ArrayList<>())
+                        .add(name);
+            }
+        }
+    }
+
+    /** Lists the repository once, and returns its systems in their order. */
+    public static List<Restorable> of(RestoreSource source) {
+        Map<SystemIdentifier, List<CatalogName>> others = new HashMap<>();
+        return Inventory.ofListing(
+                        source.store().list(""),
+                        source.objects(),
+                        (system, name) -> others.computeIfAbsent(system, any -> new ArrayList<>())
+                                .add(name))
+                .stream()
+                .map(inventory -> new Restorable(inventory, others.getOrDefault(inventory.system(), List.of())))
+                .toList();
+    }
+
+    public Inventory inventory() {
+        return inventory;
+    }
+
+    public SystemIdentifier system() {
+        return inventory.system();
+    }
+
+    public ExpiredWal expiredWal() {
+        return inventory.expiredWal();
+    }
+
+    public TimelineMarks marks() {
+        return inventory.marks();
+    }
+
+    /** The segments that recovery can read. */
+    public SegmentRuns wal() {
+        return wal;
+    }
+
+    /** Objects with segments that the repository has only under pg_tde's encryption. Some of the segments may be partial. */
+    public List<CatalogName> asFound() {
+        return asFound;
+    }
+
+    /** The segments that were archived again with another content, by timeline and then by position. */
+    public NavigableSet<WalSegmentName> rivalSegments() {
+        return rivalSegments.navigableKeySet();
+    }
+
+    public List<CatalogName> rivalsOf(WalSegmentName segment) {
+        return rivalSegments.getOrDefault(segment, List.of());
+    }
+
+    List<CatalogName> rivalsOf(TimelineId history) {
+        return rivalHistories.getOrDefault(history, List.of());
+    }
+
+    /** The part of {@link #wal} that is on this host, and not in the repository. */
+    public UnarchivedWal unarchived() {
+        return unarchived;
+    }
+
+    /** Removes the names that no segment of this cluster can have, and returns some of them. Called when the segment size is known. */
+    public List<WalSegmentName> leaveOut(WalSegmentSize size) {
+        Stream<WalSegmentName> found = asFound.stream().map(Restorable::segment).filter(segment -> !segment.fits(size));
+        List<WalSegmentName> odd =
+                Stream.concat(wal.leaveOut(size).stream(), found).sorted().toList();
+        asFound.removeIf(name -> !segment(name).fits(size));
+        rivalSegments.keySet().removeIf(segment -> !segment.fits(size));
+        return odd;
+    }
+
+    static WalSegmentName segment(CatalogName asFound) {
+        return requireNonNull(asFound.walSegment());
+    }
+
+    /** Adds a segment that the repository has only in another form. Does nothing if the normal form is there. */
+    public void insert(WalSegmentName segment, WalSegmentSize size) {
+        if (!wal.contains(segment)) {
+            wal.add(segment, size.bytes());
+        }
+    }
+
+    /** Adds the segments that only streamed pieces hold. This comes last, because any later segment turns an unfinished one into a gap. */
+    public void addStreamed(Map<TimelineId, StoredHistory> histories, WalSegmentSize size) {
+        inventory
+                .streamed()
+                .addTo(
+                        wal,
+                        size,
+                        inventory.normalSegments()::contains,
+                        histories.values().stream().map(StoredHistory::history).toList());
+    }
+
+    /** Adds the segments that only the cluster has which a restore replaces. */
+    public void add(UnarchivedWal found, WalSegmentSize size) {
+        unarchived = found;
+        found.segments().keySet().forEach(segment -> insert(segment, size));
+    }
+
+    /** @param backups at least one, because it tells the size of segments */
+    public Timelines timelines(Map<TimelineId, StoredHistory> histories, List<Header> backups) {
+        return new Timelines(
+                histories,
+                wal,
+                backups.stream().map(Header::timeline).toList(),
+                backups.get(0).cluster().segmentSize());
+    }
+}
