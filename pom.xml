@@ -849,6 +849,19 @@
       </properties>
     </profile>
     <profile>
+      <!-- A test that -Dtest names runs even if it is slow, and most modules do not have it. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.without/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
       <!-- With "fast", this is how "tidemark demo" builds a fresh clone. It compiles no test. -->
       <id>demo</id>
       <properties>

@@ -155,6 +155,8 @@ final class LauncherTableTest {
                         "half of the launcher, cut in the middle",
                         broken -> cut(broken.launcher().resolveSibling("java.sh"))),
                 Row.broken("missing jar of ours", broken -> Files.delete(broken.jar("pipeline-"))),
+                Row.broken("missing jar of the lowest module", broken -> Files.delete(broken.jar("base-"))),
+                Row.broken("missing jar of the module for WAL", broken -> Files.delete(broken.jar("archive-"))),
                 Row.broken("missing jar of others", broken -> Files.delete(broken.jar("reactor-core"))),
                 Row.broken("no jars at all", LauncherTableTest::removeAll),
                 Row.broken("corrupt jar of ours", broken -> corrupt(broken.jar("pipeline-"))),

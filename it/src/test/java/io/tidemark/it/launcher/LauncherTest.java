@@ -485,12 +485,13 @@ final class LauncherTest {
                 .doesNotContain("Scanning");
     }
 
-    @Test
-    void script_passesSyntaxChecksAndShellcheck() throws IOException, InterruptedException {
-        for (String shell : new String[] {"sh", "dash", "bash --posix"}) {
-            assertThat(checked(shell + " -n")).as(shell).isIn(0, 127);
-        }
-        assertThat(checked("shellcheck -s sh -x -P SCRIPTDIR")).isIn(0, 127);
+    @ParameterizedTest
+    @ValueSource(strings = {"sh -n", "dash -n", "bash --posix -n", "shellcheck -s sh -x -P SCRIPTDIR"})
+    void script_passesSyntaxChecksAndShellcheck(String checker) throws IOException, InterruptedException {
+        int code = checked(checker);
+
+        assumeTrue(code != 127, "needs: " + checker.substring(0, checker.indexOf(' ')));
+        assertThat(code).isZero();
     }
 
     @Test

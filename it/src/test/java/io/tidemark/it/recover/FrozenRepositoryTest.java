@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.FileRecipient;
 import io.tidemark.crypto.keyset.Generation;
@@ -42,7 +41,7 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
-/** Opens a repository of the first version with this version of Tidemark, with recover.py and with Google's tink. */
+/** Opens a repository of the first version with this version of Tidemark. */
 class FrozenRepositoryTest {
     private final Scheduler files = Schedulers.newBoundedElastic(2, 100, "files");
     private final Scheduler cpu = Schedulers.newParallel("cpu", 2);
@@ -134,56 +133,6 @@ class FrozenRepositoryTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("objects")
-    void object_openedByRecoverPy_isUnchanged(Frozen.Item item) {
-        Python python = Python.forRecover();
-
-        Python.Outcome byFile = python.recover(Frozen.ROOT, item.name(), "--key", Frozen.KEY);
-        Python.Outcome byRecovery = python.recover(
-                Frozen.ROOT, item.name(), "--recovery-key", Frozen.RECOVERY_KEY, "--root", Frozen.rootHex());
-
-        assertThat(byFile.code()).as(byFile.err()).isZero();
-        assertThat(TestRoot.sha256(byFile.bytes())).isEqualTo(item.sha256());
-        assertThat(byFile.err()).contains(item.kind());
-        assertThat(byRecovery.code()).as(byRecovery.err()).isZero();
-        assertThat(TestRoot.sha256(byRecovery.bytes())).isEqualTo(item.sha256());
-    }
-
-    @Test
-    void foreignObject_isReportedByRecoverPy_whichReadsTheSecondObject() {
-        Python.Outcome outcome = Python.forRecover().recover(Frozen.ROOT, Frozen.foreign(), "--key", Frozen.KEY);
-
-        assertThat(outcome.code()).as(outcome.err()).isZero();
-        assertThat(outcome.err()).contains("foreign", ".again.", "is read instead");
-    }
-
-    @Test
-    void objects_openedByGooglesTink_giveTheSameContentAsHere() throws IOException {
-        Python python = Python.withTink();
-        List<Object> arguments = new ArrayList<>();
-        StringBuilder expected = new StringBuilder();
-        try (SealingKeyset keyset = keyset()) {
-            arguments.add(TestRoot.write(
-                    temporary.resolve("keyset.json"), keyset.json().copy(KeyAccess.insecure())));
-            arguments.add(Frozen.ROOT);
-            arguments.add(Frozen.uuid());
-            Frozen.objects().map(Frozen.Item::name).forEach(name -> {
-                arguments.add(name);
-                expected.append(TestRoot.sha256(
-                                TestRoot.unseal(keyset, Frozen.uuid(), name, Frozen.ROOT.resolve(name))))
-                        .append(' ')
-                        .append(name)
-                        .append('\n');
-            });
-        }
-
-        Python.Outcome outcome = python.script("open_with_tink.py", arguments.toArray());
-
-        assertThat(outcome.code()).as(outcome.err()).isZero();
-        assertThat(new String(outcome.bytes(), UTF_8)).isEqualTo(expected.toString());
-    }
-
     @Test
     void backup_restoredByTidemark_isUnchanged() throws IOException {
         Path key = Files.copy(Frozen.KEY, temporary.resolve("box.key"));
@@ -225,7 +174,7 @@ class FrozenRepositoryTest {
         return Generation.parse(Files.readAllBytes(generationFile(number)));
     }
 
-    private static SealingKeyset keyset() throws IOException {
+    static SealingKeyset keyset() throws IOException {
         Generation newest = generation(2);
         try (SecretBytes key = KeyFile.parse(Files.readAllBytes(Frozen.KEY))) {
             return ((FileRecipient) newest.recipients().get(0)).unwrap(key, newest.context());

@@ -36,6 +36,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,14 +131,16 @@ final class WalArchiverTest {
     }
 
     @Test
-    void everyFailure_isOfAKindThatTheArchiverRetries() throws IOException {
+    void fileThatIsNotWalOrIsMissing_failsWithAKnownKind_andStoresNothing() throws IOException {
         bench.required("a", store).offer("junk", new byte[10]);
+        List<String> before = store.names();
 
-        for (String file : List.of("junk", SEGMENT, "00000002.history")) {
-            StepVerifier.create(bench.push(file))
-                    .verifyErrorSatisfies(error ->
-                            assertThat(((TidemarkException) error).kind()).isIn((Object[]) FailureKind.values()));
-        }
+        Map.of("junk", FailureKind.USAGE, SEGMENT, FailureKind.USAGE, "00000002.history", FailureKind.USAGE)
+                .forEach((file, kind) -> StepVerifier.create(bench.push(file))
+                        .verifyErrorSatisfies(error -> assertThat(((TidemarkException) error).kind())
+                                .as(file)
+                                .isEqualTo(kind)));
+        assertThat(store.names()).isEqualTo(before);
     }
 
     @Test
