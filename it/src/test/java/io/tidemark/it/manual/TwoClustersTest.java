@@ -205,6 +205,8 @@ final class TwoClustersTest {
         second.server.start();
 
         assertThat(setup(8, second, "--cluster=sales")).contains("--new-system");
+        assertThat(run(2, "info", "--cluster=sales", "latest"))
+                .contains("`tidemark info --config " + product().configuration() + " --cluster sales` lists them");
         assertThat(setup(0, second, "--cluster=sales", "--new-system")).containsPattern("(?m)^backup ");
         run(0, "check", "--cluster=sales");
     }

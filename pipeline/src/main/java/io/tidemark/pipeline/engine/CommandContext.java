@@ -15,6 +15,7 @@ import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.Installation;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeyServers;
@@ -137,9 +138,31 @@ public final class CommandContext {
         return Optional.ofNullable(effective).map(EffectiveConfiguration::configuration);
     }
 
-    /** Returns the cluster that {@code --cluster} names, or the only one. */
+    /** Returns the cluster that {@code --cluster} names, or the only one. From now on, the commands that the console prints act on it. */
     public ClusterSettings cluster() {
-        return configuration().cluster(options().cluster());
+        ClusterSettings cluster = configuration().cluster(options().cluster());
+        console().use(hints(cluster.name()));
+        return cluster;
+    }
+
+    /** Does the same to the console for a command that prints a hint before it needs its cluster. */
+    public void hintAtNamedCluster() {
+        String name = options().cluster();
+        if (name != null && configuration().clusters().containsKey(name)) {
+            console().use(hints(name));
+        }
+    }
+
+    /** Returns the hints for messages about one cluster, in a process that works for several. */
+    public ClusterHints hints(String cluster) {
+        return options().hints(configuration(), cluster, workingDirectory());
+    }
+
+    /** Returns the log for the events of one cluster. */
+    public EventLog events(ClusterSettings cluster) {
+        EventLog ofCluster = events().ofCluster(cluster.name());
+        ClusterHints hints = hints(cluster.name());
+        return event -> ofCluster.report(event.with(hints));
     }
 
     public EventLog events() {
@@ -251,7 +274,7 @@ public final class CommandContext {
 
     /** Returns the access to the keyset with which the cluster's objects are sealed. */
     public KeysetAccess keysets(ClusterSettings cluster) {
-        return keys().access(cluster, events());
+        return keys().access(cluster, events(cluster));
     }
 
     /** Returns the object that opens the cluster's repositories. */
@@ -262,7 +285,8 @@ public final class CommandContext {
                         keysets(cluster),
                         cpu(),
                         () -> new SegmentDecryption(() -> principalKeys(cluster, cluster.dataDirectory())));
-        return access.witnessedBy(name -> new DamageRecorder(name, clock(), this::events, () -> recordsDamage, cpu()));
+        return access.witnessedBy(
+                name -> new DamageRecorder(name, clock(), () -> events(cluster), () -> recordsDamage, cpu()));
     }
 
     /** Makes this command only report the damage that it meets, because it has promised to write nothing. */

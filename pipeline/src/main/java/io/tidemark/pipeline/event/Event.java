@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.event;
 
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.SystemWords;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,19 @@ public record Event(
     /** Adds the message of the failure as the field {@code why}. */
     public Event because(Throwable failure) {
         return new Event(kind, with("why", SystemWords.of(failure)).fields, failure);
+    }
+
+    /** Returns the same event, in whose message and reason the commands act on one cluster. */
+    public Event with(ClusterHints hints) {
+        if (hints.options().isEmpty()) {
+            return this;
+        }
+        return new Event(
+                new EventKind(kind.code(), kind.severity(), hints.in(kind.message())),
+                fields.stream()
+                        .map(field -> field.name().equals("why") ? new Field("why", hints.in(field.value())) : field)
+                        .toList(),
+                cause);
     }
 
     public Event with(String name, long value) {

@@ -10,6 +10,7 @@ package io.tidemark.pipeline.event;
  * }</pre>
  *
  * @param code {@code TM-<package>-<number>}. Scripts and alarms look for it, so a code never gets another meaning
- * @param message the same text each time, in lower case. What differs from event to event is in the event's fields
+ * @param message the same text each time, in lower case. What differs from event to event is in the event's fields.
+ *     Only a command in it gets the options for its cluster
  */
 public record EventKind(String code, Severity severity, String message) {}

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.cli.text.StderrEvents;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.daemon.ahead.ArchiveLines;
 import io.tidemark.pipeline.daemon.protocol.Call;
@@ -24,6 +25,7 @@ import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
@@ -128,7 +130,7 @@ final class ServedCalls implements CallHandler {
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
-                            told.say(ErrorText.of(failure));
+                            told.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return new CallOutcome.Ended(Contract.ARCHIVE_COMMAND.number(ExitCode.of(failure)));
                         }))
                 .doOnNext(verdict -> tell(file, options, told));
@@ -140,6 +142,12 @@ final class ServedCalls implements CallHandler {
      */
     private static boolean isAnAnswer(Throwable failure) {
         return failure instanceof TidemarkException || failure instanceof StoreException;
+    }
+
+    private static ClusterHints hints(Service now, Call call, GlobalOptions options) {
+        Configuration configuration = now.configuration();
+        return options.hints(
+                configuration, configuration.cluster(options.cluster()).name(), call.workingDirectory());
     }
 
     private void tell(Path file, GlobalOptions options, Told told) {
@@ -158,7 +166,7 @@ final class ServedCalls implements CallHandler {
                 .onErrorResume(
                         ServedCalls::isAnAnswer,
                         failure -> Mono.fromSupplier(() -> {
-                            told.say(ErrorText.of(failure));
+                            told.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return ExitCode.of(failure);
                         }))
                 .doOnNext(code -> tell(command.file(), options, told))

@@ -73,7 +73,10 @@ public final class InfoCommand implements Verb {
             Instant now = context.asOf().orElseGet(context.clock()::instant);
             InfoHealth health = new InfoHealth(operation.cluster(), answers, text::lags, now);
             health.lines().forEach(out::println);
-            (verbose || health.needsDetails() ? text.lines() : InfoOverview.lines(answers)).forEach(out::println);
+            PrintStream verbatim = context.console().verbatim().text();
+            for (String line : verbose || health.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
+                (InfoText.isRestorePoint(line) ? verbatim : out).println(line);
+            }
         }
         return exitCode(answers);
     }

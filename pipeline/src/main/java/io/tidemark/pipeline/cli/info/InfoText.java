@@ -210,6 +210,11 @@ final class InfoText {
                         "    point     " + point.time() + "  " + Printable.of(String.join("", point.names()))));
     }
 
+    /** Returns whether a line, also of {@link InfoOverview}, ends with a name that the user has chosen. */
+    static boolean isRestorePoint(String line) {
+        return line.stripLeading().startsWith("point ");
+    }
+
     private static String period(@Nullable Instant from, @Nullable Instant until) {
         return from == null
                 ? "none: there is no backup from which it could begin"

@@ -92,6 +92,7 @@ public final class TimelineCommand implements Verb {
             return ExitCode.DONE;
         }
         if (undo || system != null) {
+            context.hintAtNamedCluster();
             throw new UsageError(
                     "--undo and --system-identifier need --abandon", "tidemark timeline --abandon 2 --undo");
         }
@@ -176,7 +177,7 @@ public final class TimelineCommand implements Verb {
             if (i > 0) {
                 context.console().out().println();
             }
-            TimelineText.lines(maps.get(i)).forEach(context.console().out()::println);
+            TimelineText.print(maps.get(i), context.console());
         }
     }
 

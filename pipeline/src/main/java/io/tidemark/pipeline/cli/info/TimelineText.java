@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.engine.console.Console;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.inspect.timeline.LaneRow;
 import io.tidemark.pipeline.inspect.timeline.LaneRow.Kind;
@@ -32,7 +33,16 @@ final class TimelineText {
 
     private TimelineText() {}
 
-    static List<String> lines(RepositoryMap repository) {
+    static void print(RepositoryMap repository, Console console) {
+        summary(repository).forEach(console.out()::println);
+        RecoveryMap map = repository.map();
+        if (map != null) {
+            lanes(map, new RestoreLines(repository.command(), map))
+                    .forEach(console.verbatim().out()::println);
+        }
+    }
+
+    private static List<String> summary(RepositoryMap repository) {
         List<String> lines = new ArrayList<>();
         lines.add("cluster " + repository.cluster() + ", repository \"" + repository.repository() + "\", times in UTC");
         RecoveryMap map = repository.map();
@@ -40,7 +50,6 @@ final class TimelineText {
             lines.add("  " + Printable.of(String.valueOf(repository.problem())));
             return lines;
         }
-        RestoreLines commands = new RestoreLines(repository.command(), map);
         lines.addAll(answer(map));
         map.production().warning().ifPresent(warning -> lines.add("  WARNING          " + warning));
         map.lastCommit()
@@ -48,6 +57,11 @@ final class TimelineText {
                         + Amounts.time(Duration.between(commit, map.at()).abs()) + " ago"));
         map.damage().forEach(damage -> lines.add("  DAMAGED          " + Printable.of(damage)));
         map.doubts().forEach(doubt -> lines.add("  not known        " + Printable.of(doubt)));
+        return lines;
+    }
+
+    private static List<String> lanes(RecoveryMap map, RestoreLines commands) {
+        List<String> lines = new ArrayList<>();
         for (Lane lane : map.lanes()) {
             lines.add("");
             lines.add(title(map, lane));

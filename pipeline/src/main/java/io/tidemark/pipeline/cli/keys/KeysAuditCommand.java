@@ -57,8 +57,12 @@ final class KeysAuditCommand implements Verb {
                 .toList());
         KeyName name = said == null ? null : said.lookedForIn(systems(looks));
         if (json) {
-            looks.forEach(look -> context.console().out().println(Json.of(AuditReport.of(look, name))));
+            for (AuditedRepository look : looks) {
+                context.console().use(look.hints());
+                context.console().out().println(Json.of(AuditReport.of(look, name)));
+            }
         } else {
+            context.hintAtNamedCluster();
             new KeysAuditText(looks, name).lines().forEach(context.console().text()::println);
         }
         return code(looks, name);

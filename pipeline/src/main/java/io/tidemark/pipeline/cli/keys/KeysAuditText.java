@@ -45,6 +45,7 @@ public final class KeysAuditText {
             lines.add(ERASURE);
         }
         for (AuditedRepository look : looks) {
+            int first = lines.size();
             lines.add("");
             lines.add("repository \"" + look.repository().name() + "\"  " + Printable.of(look.location()));
             if (look.failure() != null) {
@@ -59,6 +60,7 @@ public final class KeysAuditText {
                 }
                 system.doubts().forEach(doubt -> lines.add("    NOT KNOWN " + Printable.of(doubt)));
             }
+            lines.subList(first, lines.size()).replaceAll(look.hints()::in);
         }
         if (name != null) {
             lines.add("");

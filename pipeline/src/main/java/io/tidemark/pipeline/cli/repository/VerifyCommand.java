@@ -84,6 +84,7 @@ public final class VerifyCommand implements Verb {
     @Override
     public ExitCode run(CommandContext context) {
         if (backup != null && !BackupLabel.isValid(backup)) {
+            context.hintAtNamedCluster();
             throw new UsageError("not a backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
         }
         VerifyOperation.Wish wish = new VerifyOperation.Wish(

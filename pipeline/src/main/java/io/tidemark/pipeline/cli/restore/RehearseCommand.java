@@ -88,7 +88,7 @@ public final class RehearseCommand implements Verb {
             if (asked.json) {
                 context.console().out().println(Json.of(done));
             } else {
-                print(done, context.console());
+                print(done, context.console().verbatim());
             }
             if (done.failure() != null) {
                 throw done.failure();

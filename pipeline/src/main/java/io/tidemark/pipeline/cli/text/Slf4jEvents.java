@@ -25,7 +25,8 @@ public final class Slf4jEvents implements EventLog {
     }
 
     @Override
-    public void report(Event event) {
+    public void report(Event reported) {
+        Event event = reported.with(console.hints());
         if (console.verbosity() == Verbosity.QUIET && event.kind().severity().compareTo(Severity.WARN) < 0) {
             return;
         }

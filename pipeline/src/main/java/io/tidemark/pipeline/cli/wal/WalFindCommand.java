@@ -55,7 +55,7 @@ final class WalFindCommand implements Verb {
         if (json) {
             context.console().out().println(text.json());
         } else {
-            text.print(context.console().out());
+            text.print(context.console().out(), context.console().verbatim().out());
         }
         return ExitCode.DONE;
     }

@@ -42,9 +42,10 @@ final class WalFindText {
         this.advice = RestoreAdvice.of(query, answer.found(), options, here);
     }
 
-    void print(PrintStream out) {
+    /** @param verbatim for the lines with names that the user has chosen */
+    void print(PrintStream out, PrintStream verbatim) {
         if (answer.found().isNothing()) {
-            out.println("found no " + Printable.of(sought));
+            verbatim.println("found no " + Printable.of(sought));
         } else {
             TextTable table = new TextTable("time", "timeline", "LSN", "xid", "what");
             answer.found().events().forEach(event -> row(table, event.time(), event.at(), event.xid(), event.words()));
@@ -65,7 +66,7 @@ final class WalFindText {
                 row(table, change.rows().time(), change.at(), change.rows().xid(), lines.get(0));
                 lines.stream().skip(1).forEach(line -> table.row("", "", "", "", "  " + line));
             }
-            table.print(out);
+            table.print(verbatim);
         }
         out.println();
         out.println(reach());
@@ -79,7 +80,7 @@ final class WalFindText {
                         out.println("Segment " + segment + " was skipped: " + Printable.of(why) + "."));
         for (RestoreAdvice one : advice) {
             out.println();
-            out.println(one.brings() + ":");
+            verbatim.println(one.brings() + ":");
             out.println("  " + one.command());
         }
     }

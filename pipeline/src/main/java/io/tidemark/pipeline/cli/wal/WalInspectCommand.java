@@ -18,6 +18,7 @@ import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.WalEnd;
 import io.tidemark.pipeline.wal.WalRecord;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -106,6 +107,7 @@ final class WalInspectCommand implements Verb {
                     filter);
         }
         if (!WalSegmentName.isName(segment)) {
+            context.hintAtNamedCluster();
             throw new UsageError(
                     "'" + Printable.of(segment) + "' is not the name of a WAL segment, which has 24 hexadecimal digits",
                     "`tidemark info` lists them; the path of a file needs a slash: ./" + Printable.of(segment));
@@ -134,7 +136,8 @@ final class WalInspectCommand implements Verb {
             return record -> context.console().out().println(WalRecordText.json(record));
         }
         context.console().out().println(WalRecordText.heading());
-        return record -> context.console().out().println(WalRecordText.line(record));
+        PrintStream verbatim = context.console().verbatim().out();
+        return record -> verbatim.println(WalRecordText.line(record));
     }
 
     private void print(CommandContext context, RecordStatistics sums) {

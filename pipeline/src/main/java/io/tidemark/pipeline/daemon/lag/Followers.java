@@ -64,7 +64,7 @@ public final class Followers implements Disposable {
                     ObjectNames.walPrefix(system),
                     prefixes -> copied(cluster, system, repository, prefixes),
                     context.files(),
-                    context.events().ofCluster(cluster.name()));
+                    context.events(cluster));
             if (disposed) {
                 follower.dispose();
             }
@@ -88,8 +88,7 @@ public final class Followers implements Disposable {
 
     private void tell(ClusterSettings cluster, RepositorySettings target, CopyReport report) {
         if (report.objects() > 0) {
-            context.events()
-                    .ofCluster(cluster.name())
+            context.events(cluster)
                     .report(Event.of(FollowerEvent.COPIED)
                             .with("repository", target.name())
                             .with("objects", report.objects())

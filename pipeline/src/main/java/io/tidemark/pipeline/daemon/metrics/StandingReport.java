@@ -4,6 +4,7 @@ import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
@@ -20,7 +21,11 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
     static StandingReport of(Standing standing) {
         return new StandingReport(
                 standing.clusters().stream()
-                        .map(cluster -> OfCluster.of(standing.at(), cluster))
+                        .map(cluster -> OfCluster.of(
+                                standing.at(),
+                                cluster,
+                                ClusterHints.of(
+                                        cluster.name(), standing.clusters().size())))
                         .toList(),
                 standing.expiries());
     }
@@ -34,18 +39,20 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             Map<String, OfSchedule> jobs,
             long backupMaxAgeSeconds,
             List<OfRepository> repositories) {
-        static OfCluster of(Instant now, Standing.Cluster one) {
+        static OfCluster of(Instant now, Standing.Cluster one, ClusterHints hints) {
             Map<String, OfSchedule> jobs = new TreeMap<>();
-            one.jobs().forEach(job -> jobs.put(job.command(), OfSchedule.of(job.schedule())));
+            one.jobs().forEach(job -> jobs.put(job.command(), OfSchedule.of(job.schedule(), hints)));
             return new OfCluster(
                     one.name(),
                     OfWal.of(now, one.wal()),
                     new TreeMap<>(one.failures()),
                     one.fetched(),
-                    part(one.schedule(), OfSchedule::of),
+                    part(one.schedule(), schedule -> OfSchedule.of(schedule, hints)),
                     jobs,
                     one.allowedBackupAge().toSeconds(),
-                    one.repositories().stream().map(OfRepository::of).toList());
+                    one.repositories().stream()
+                            .map(repository -> OfRepository.of(repository, hints))
+                            .toList());
         }
     }
 
@@ -83,7 +90,7 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             @Nullable Instant lastFailure,
             @Nullable String lastFailureMessage,
             @Json.IfPresent @Nullable Instant waitingSince) {
-        static OfSchedule of(Standing.Schedule one) {
+        static OfSchedule of(Standing.Schedule one, ClusterHints hints) {
             return new OfSchedule(
                     one.next(),
                     one.since(),
@@ -91,7 +98,7 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     one.taken(),
                     one.failures(),
                     part(one.lastFailure(), Standing.Fault::at),
-                    part(one.lastFailure(), Standing.Fault::message),
+                    part(one.lastFailure(), fault -> hints.in(fault.message())),
                     one.waitingSince());
         }
     }
@@ -119,7 +126,7 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             @Nullable String problem,
             @Nullable Rehearsal lastRehearsal,
             @Nullable String productionProblem) {
-        static OfRepository of(Standing.Repository one) {
+        static OfRepository of(Standing.Repository one, ClusterHints hints) {
             Standing.Fault error = one.lastError();
             RecoveryWindow span = one.span();
             return new OfRepository(
@@ -142,9 +149,9 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     part(span, known -> one.behind()),
                     one.freeBytes() < 0 ? null : one.freeBytes(),
                     one.surveyed(),
-                    one.problem(),
+                    part(one.problem(), hints::in),
                     part(one.rehearsals(), Rehearsals::last),
-                    one.production().problem().orElse(one.doubt()));
+                    part(one.production().problem().orElse(one.doubt()), hints::in));
         }
     }
 

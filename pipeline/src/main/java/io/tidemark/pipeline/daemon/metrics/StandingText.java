@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Duration;
@@ -71,7 +72,14 @@ final class StandingText {
 
     /** Returns the facts of each cluster and its repositories, and those of the host at the end. Call this only once. */
     List<Fact> facts() {
-        standing.clusters().forEach(this::add);
+        for (Standing.Cluster cluster : standing.clusters()) {
+            int first = facts.size();
+            add(cluster);
+            ClusterHints hints =
+                    ClusterHints.of(cluster.name(), standing.clusters().size());
+            facts.subList(first, facts.size())
+                    .replaceAll(fact -> new Fact(fact.of(), fact.what(), hints.in(fact.text()), fact.tone()));
+        }
         for (Standing.Expiry expiry : standing.expiries()) {
             facts.add(new Fact(
                     Of.HOST,

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.Engine;
 import io.tidemark.pipeline.engine.FileThreads;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.ClusterHints;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,10 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     private final Engine engine;
     private final EventLog events;
     private final Map<String, ClusterJobs> schedules = new ConcurrentHashMap<>();
+
+    /** A cluster keeps its log when the configuration changes, but its hints change when a second cluster is added. */
+    private final Map<String, ClusterHints> hints = new ConcurrentHashMap<>();
+
     private final JobProcesses jobs;
     private final Disposable looking;
 
@@ -71,13 +76,16 @@ public final class ScheduledJobs implements HostMetrics.Schedules {
     }
 
     private void follow(CommandContext context, ClusterSettings cluster, EffectiveConfiguration.Text file) {
-        EventLog log = events.ofCluster(cluster.name());
+        String name = cluster.name();
+        hints.put(name, context.hints(name));
+        EventLog ofCluster = events.ofCluster(name);
+        EventLog log = event -> ofCluster.report(event.with(hints.getOrDefault(name, ClusterHints.NONE)));
         Path data = cluster.dataDirectory();
         Duration drawn = drawn(
                 cluster.schedule().randomDelay(),
                 cluster.name() + "/" + (data == null ? "" : context.node(cluster, data)));
         schedules
-                .computeIfAbsent(cluster.name(), name -> new ClusterJobs(JobKind.ALL, engine.clock(), log))
+                .computeIfAbsent(name, any -> new ClusterJobs(JobKind.ALL, engine.clock(), log))
                 .follow(
                         cluster,
                         () -> drawn.plus(waits(cluster)),

@@ -36,7 +36,7 @@ public final class Receivers {
     }
 
     private static Disposable start(CommandContext context, ClusterSettings cluster) {
-        EventLog events = context.events().ofCluster(cluster.name());
+        EventLog events = context.events(cluster);
         return sequential(Executors.callable(() ->
                         new ReceiveOperation(context, cluster, cluster.receive()).run(Receiver.Refusal.IS_REPORTED)))
                 .doOnError(failure -> events.report(

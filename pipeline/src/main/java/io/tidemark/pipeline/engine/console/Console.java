@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.console;
 
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.failure.ClusterHints;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Standard output and standard error of a command. Results go to {@link #out}; progress, events and errors go to {@link #err}.
@@ -18,6 +20,12 @@ import java.util.Map;
 public final class Console {
     /** Carriage return, and the escape sequence that erases the rest of the line. */
     private static final String START_OF_LINE = "\r\033[K";
+
+    private final PrintStream plainOut;
+    private final PrintStream plainErr;
+
+    /** Consoles that are made from this one share it, so that the failure that ends a command names its cluster too. */
+    private final AtomicReference<ClusterHints> hints;
 
     private final PrintStream out;
     private final PrintStream text;
@@ -40,10 +48,23 @@ public final class Console {
     }
 
     public Console(PrintStream out, Sink outSink, PrintStream err, Sink errSink, Verbosity verbosity) {
-        this.out = out;
+        this(out, outSink, err, errSink, verbosity, new AtomicReference<>(ClusterHints.NONE));
+    }
+
+    private Console(
+            PrintStream out,
+            Sink outSink,
+            PrintStream err,
+            Sink errSink,
+            Verbosity verbosity,
+            AtomicReference<ClusterHints> hints) {
+        this.plainOut = out;
+        this.plainErr = err;
+        this.hints = hints;
+        this.out = new HintedLines(out, hints);
         this.outSink = outSink;
-        this.text = forPeople(out, outSink);
-        this.err = forPeople(err, errSink);
+        this.text = new HintedLines(forPeople(out, outSink), hints);
+        this.err = new HintedLines(forPeople(err, errSink), hints);
         this.errSink = errSink;
         this.verbosity = verbosity;
     }
@@ -90,7 +111,21 @@ public final class Console {
         }
     }
 
-    /** Returns standard output for data, which is printed as it is. */
+    /** Makes the commands in all further lines act on one cluster. */
+    public void use(ClusterHints ofCluster) {
+        hints.set(ofCluster);
+    }
+
+    public ClusterHints hints() {
+        return hints.get();
+    }
+
+    /** Returns the same streams without {@link #hints}, for lines that show the user's own text without quotes. */
+    public Console verbatim() {
+        return new Console(plainOut, outSink, plainErr, errSink, verbosity);
+    }
+
+    /** Returns standard output for data, whose lines are never broken. */
     public PrintStream out() {
         return out;
     }
@@ -169,6 +204,6 @@ public final class Console {
 
     /** Returns the same streams with the verbosity that the options ask for. */
     public Console with(Verbosity newVerbosity) {
-        return new Console(out, outSink, err, errSink, newVerbosity);
+        return new Console(plainOut, outSink, plainErr, errSink, newVerbosity, hints);
     }
 }

@@ -42,7 +42,7 @@ public final class WrappedLines extends PrintStream {
     }
 
     static PrintStream around(PrintStream terminal) {
-        return terminal instanceof WrappedLines ? terminal : new WrappedLines(terminal);
+        return new WrappedLines(terminal);
     }
 
     @Override

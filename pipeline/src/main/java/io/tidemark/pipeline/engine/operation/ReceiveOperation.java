@@ -36,7 +36,7 @@ public record ReceiveOperation(CommandContext context, ClusterSettings cluster, 
                 context.files(),
                 new Compress(context.configuration().compression().level(), context.cpu()),
                 "tidemark " + ProductVersion.text(),
-                context.events().ofCluster(cluster.name()),
+                context.events(cluster),
                 heartbeat);
         new Receiver(
                         rules,

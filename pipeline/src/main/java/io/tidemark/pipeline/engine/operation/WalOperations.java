@@ -27,7 +27,7 @@ public final class WalOperations {
     public WalOperations(CommandContext context, ClusterSettings cluster) {
         this.context = context;
         this.cluster = cluster;
-        this.events = context.events().ofCluster(cluster.name());
+        this.events = context.events(cluster);
     }
 
     /** Which repositories an archiver writes to. */

@@ -1,17 +1,20 @@
 package io.tidemark.pipeline.inspect.keys;
 
 import io.tidemark.pipeline.config.RepositorySettings;
+import io.tidemark.pipeline.failure.ClusterHints;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an audit found out about one repository.
  *
+ * @param hints for its cluster, since one audit may cover several
  * @param systems empty if the repository could not be read
  * @param failure why it could not be read; otherwise null
  */
 public record AuditedRepository(
         RepositorySettings repository,
         String location,
+        ClusterHints hints,
         List<AuditedSystem> systems,
         @Nullable Throwable failure) {}

@@ -46,7 +46,7 @@ final class MapSection {
         }
         out.close().close();
         if (repository.problem() != null) {
-            out.element("p", repository.problem(), "class", "problem");
+            say(repository.problem(), "problem");
         }
         if (map != null) {
             write(map);
@@ -56,7 +56,7 @@ final class MapSection {
 
     private void write(RecoveryMap map) {
         answer(map);
-        map.production().warning().ifPresent(warning -> out.element("p", "Warning: " + warning, "class", "problem"));
+        map.production().warning().ifPresent(warning -> say("Warning: " + warning, "problem"));
         if (map.lanes().isEmpty()) {
             return;
         }
@@ -78,10 +78,14 @@ final class MapSection {
                     "doubt");
         }
         map.damage()
-                .forEach(damage -> out.element(
-                        "p", "Damaged: " + damage + ". Take a backup, then run tidemark verify.", "class", "problem"));
-        map.doubts().forEach(doubt -> out.element("p", doubt, "class", "doubt"));
+                .forEach(damage -> say("Damaged: " + damage + ". Take a backup, then run tidemark verify.", "problem"));
+        map.doubts().forEach(doubt -> say(doubt, "doubt"));
         tables(map, commands);
+    }
+
+    /** Writes a paragraph that may name a command. */
+    private void say(String message, String style) {
+        out.element("p", repository.hints().in(message), "class", style);
     }
 
     /**
@@ -117,7 +121,7 @@ final class MapSection {
         } else if (map.lanes().isEmpty()) {
             out.element("p", "Nothing is archived or backed up yet.", "class", "answer");
         } else {
-            out.element("p", "The newest timeline cannot be restored. Run tidemark backup.", "class", "answer bad");
+            say("The newest timeline cannot be restored. Run tidemark backup.", "answer bad");
         }
     }
 
@@ -153,10 +157,12 @@ final class MapSection {
         fact(
                 "Last rehearsal",
                 last == null ? "none" : ago(map, last.finished()),
-                last == null ? "run tidemark rehearse" : last.passed() ? last.verdict() : "FAILED");
+                last == null
+                        ? repository.hints().in("run tidemark rehearse")
+                        : last.passed() ? last.verdict() : "FAILED");
         out.close();
         if (last != null && !last.passed()) {
-            out.element("p", "The last rehearsal has failed: " + last.problem(), "class", "problem");
+            say("The last rehearsal has failed: " + last.problem(), "problem");
         }
     }
 

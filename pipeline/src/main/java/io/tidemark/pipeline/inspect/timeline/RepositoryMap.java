@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.timeline;
 
+import io.tidemark.pipeline.failure.ClusterHints;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,4 +17,11 @@ public record RepositoryMap(
         String repository,
         String command,
         @Nullable RecoveryMap map,
-        @Nullable String problem) {}
+        @Nullable String problem) {
+    /** Returns hints that give the commands in messages the options of {@link #command}, if those name the cluster. */
+    public ClusterHints hints() {
+        return command.endsWith(" --cluster " + cluster)
+                ? new ClusterHints(command.substring(command.indexOf(' ') + 1))
+                : ClusterHints.NONE;
+    }
+}

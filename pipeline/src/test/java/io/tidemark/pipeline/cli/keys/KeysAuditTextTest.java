@@ -12,6 +12,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.KeyName;
@@ -93,7 +94,8 @@ final class KeysAuditTextTest {
 
     @Test
     void code_ifARepositoryCannotBeRead_isNeverThatOfASafeKey() {
-        AuditedRepository away = new AuditedRepository(settings(), "/away", List.of(), new StoreFailed("it is away"));
+        AuditedRepository away =
+                new AuditedRepository(settings(), "/away", ClusterHints.NONE, List.of(), new StoreFailed("it is away"));
 
         assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"))).isEqualTo(ExitCode.STORE);
         assertThat(new KeysAuditText(List.of(away), new KeyName("any")).lines())
@@ -112,7 +114,7 @@ final class KeysAuditTextTest {
     }
 
     private static AuditedRepository look(PlantedRepository planted) {
-        return new AuditedRepository(settings(), "/backup/tidemark/prod", planted.audit(), null);
+        return new AuditedRepository(settings(), "/backup/tidemark/prod", ClusterHints.NONE, planted.audit(), null);
     }
 
     private static RepositorySettings settings() {

@@ -59,7 +59,8 @@ final class WalFindTextTest {
 
     private static String printed(WalFindText text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        text.print(new PrintStream(out, true, StandardCharsets.UTF_8));
+        PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
+        text.print(stream, stream);
         return out.toString(StandardCharsets.UTF_8);
     }
 

@@ -42,6 +42,30 @@ final class StandingTest {
     }
 
     @Test
+    void withSeveralClusters_eachCommandNamesItsOwn() {
+        Standing.Cluster one = Standings.of(
+                        List.of(Standings.repository("local", Requirement.REQUIRED, "`tidemark init` makes it", 0)))
+                .clusters()
+                .get(0);
+        Standing.Cluster other = new Standing.Cluster(
+                "sales",
+                one.wal(),
+                one.failures(),
+                0,
+                null,
+                List.of(),
+                one.allowedBackupAge(),
+                one.repositories(),
+                one.receiver());
+        Standing both = new Standing(Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of());
+
+        assertThat(List.of(String.join("\n", both.text()), Json.of(both.json())))
+                .allSatisfy(said -> assertThat(said)
+                        .containsSubsequence(
+                                "`tidemark init --cluster main`", "sales", "`tidemark init --cluster sales`"));
+    }
+
+    @Test
     void json_hasTheSameFigures() {
         JsonObject cluster = JsonParser.parseString(Json.of(Standings.whole().json()))
                 .getAsJsonObject()

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.keys.GenerationMaker;
@@ -59,11 +60,12 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
     /** Finds out which of pg_tde's principal keys the objects of a repository need. A failure is part of the result. */
     public AuditedRepository audit(RepositorySettings settings, Progress progress) {
         String location = settings.place().of(cluster.name());
+        ClusterHints hints = context.hints(cluster.name());
         Mono<Repository> opening = context.open(cluster, settings);
         try (Repository repository = await(opening)) {
-            return new AuditedRepository(settings, location, new KeyAudit().of(repository, progress), null);
+            return new AuditedRepository(settings, location, hints, new KeyAudit().of(repository, progress), null);
         } catch (RuntimeException failure) {
-            return new AuditedRepository(settings, location, List.of(), failure);
+            return new AuditedRepository(settings, location, hints, List.of(), failure);
         }
     }
 

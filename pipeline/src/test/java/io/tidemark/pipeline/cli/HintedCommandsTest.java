@@ -1,0 +1,54 @@
+package io.tidemark.pipeline.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
+import io.tidemark.pipeline.failure.ClusterHints;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+final class HintedCommandsTest {
+    private static final ClusterHints SALES = ClusterHints.of("sales", 2);
+    private static final String OF_NO_CLUSTER =
+            "tidemark (demo|config|completion|daemon|kmip|tde|archive-get|keys recovery-key)( .*)?";
+
+    /** A new command fails here until somebody has decided whether it works on one cluster. */
+    @Test
+    void eachCommandOfOneCluster_getsTheOption_andNoOther() {
+        assertThat(leaves(Commands.commandLine()))
+                .isNotEmpty()
+                .allSatisfy(command -> assertThat(SALES.in(command))
+                        .isEqualTo(command.matches(OF_NO_CLUSTER) ? command : command + " --cluster sales"));
+    }
+
+    private static Stream<String> leaves(CommandLine command) {
+        return command.getSubcommands().isEmpty()
+                ? Stream.of(command.getCommandSpec().qualifiedName())
+                : command.getSubcommands().values().stream()
+                        .filter(below -> !below.getCommandSpec().usageMessage().hidden())
+                        .flatMap(HintedCommandsTest::leaves);
+    }
+
+    @Test
+    void console_changesMessages_butNoData() {
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(said, true, StandardCharsets.UTF_8);
+        Console console = new Console(stream, Console.Sink.OTHER, stream, Console.Sink.OTHER, Verbosity.NORMAL);
+        String json =
+                "{\"name\":\"tidemark backup\",\"all\":[{\"notes\":[\"<tidemark> tidemark check%s\"]}],\"a\":1.50,\"b\":null}";
+        console.with(Verbosity.QUIET).use(SALES);
+
+        console.err().println("HINT: tidemark backup");
+        console.out().println(json.formatted(""));
+        console.verbatim().out().println("tidemark backup");
+
+        assertThat(said.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly(
+                        "HINT: tidemark backup --cluster sales", json.formatted(" --cluster sales"), "tidemark backup");
+    }
+}
