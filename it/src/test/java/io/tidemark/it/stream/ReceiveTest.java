@@ -161,6 +161,41 @@ final class ReceiveTest {
     }
 
     @Test
+    void check_judgesTheServersSynchronousCommit_notThatOfItsOwnSession() throws Exception {
+        cluster.initRepositories();
+        PostgresServer server = cluster.newServerWith(ledger);
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "SET synchronous_commit = local");
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_commit = off");
+            Cluster.execute(session, "ALTER DATABASE postgres SET synchronous_commit = on");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+            String off = "FAIL +synchronous +commits do not wait for the receiver: synchronous_commit is off\n +HINT: ";
+            assertThat(check(server)).containsPattern(off + "ALTER SYSTEM");
+            assertThat(check(cluster.connection(server) + " options=-csynchronous_commit=on"))
+                    .containsPattern(off + "ALTER SYSTEM");
+
+            Cluster.execute(session, "ALTER SYSTEM RESET synchronous_commit");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+            Cluster.execute(session, "ALTER ROLE ALL SET synchronous_commit = off");
+            assertThat(check(server)).containsPattern(off + "ALTER ROLE ALL RESET");
+
+            Cluster.execute(session, "ALTER ROLE ALL RESET synchronous_commit");
+            Cluster.execute(session, "ALTER DATABASE postgres SET synchronous_commit = off");
+            try (WalReceiver receiver = WalReceiver.start(cluster, server, "--synchronous")) {
+                Cluster.await(
+                        session,
+                        "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'",
+                        "the receiver is synchronous");
+                assertThat(check(server))
+                        .containsPattern("WARN +synchronous +commits of database postgres do not wait")
+                        .contains("a commit returned only after")
+                        .doesNotContainPattern("FAIL +synchronous");
+            }
+        }
+    }
+
+    @Test
     void commitWaitsWhileTheStoreIsAway_andServersWithOtherWalAreRefused() throws Exception {
         cluster.initRepositories();
         PostgresServer server = cluster.newServer(Map.of("synchronous_standby_names", "tidemark"), "--wal-segsize=1");
@@ -250,12 +285,16 @@ final class ReceiveTest {
     }
 
     private String check(PostgresServer server) {
+        return check(cluster.connection(server));
+    }
+
+    private String check(String connection) {
         return cluster.product()
                 .run(
                         "check",
                         "--verbose",
                         "--set",
-                        "cluster.prod.connection=" + cluster.connection(server),
+                        "cluster.prod.connection=" + connection,
                         "--set",
                         "cluster.prod.receive.synchronous=true")
                 .said();

@@ -58,7 +58,6 @@ public record SynchronousProbe(
 
     static Optional<Finding> objection(ServerState state, String slot) {
         String names = state.setting("synchronous_standby_names").orElse("");
-        String level = state.setting("synchronous_commit").orElse("on");
         if (!SynchronousStandbys.parse(names).demands(slot)) {
             return Optional.of(Finding.failed(
                     NAME,
@@ -68,16 +67,23 @@ public record SynchronousProbe(
                             + "\"'; SELECT pg_catalog.pg_reload_conf(); with a synchronous standby too: 'FIRST 2 (STANDBY, \""
                             + slot + "\")'"));
         }
-        return level.equals("off") || level.equals("local")
-                ? Optional.of(Finding.failed(
-                        NAME,
-                        FailureKind.POSTGRES,
-                        "commits do not wait for the receiver: synchronous_commit is " + level,
-                        "ALTER SYSTEM SET synchronous_commit = on; SELECT pg_catalog.pg_reload_conf();"))
-                : Optional.empty();
+        return Optional.empty();
     }
 
     private void prove(ProbeReport report, ServerState state, PostgresConnection connection) {
+        CommitLevel level = CommitLevel.read(connection, access).orElse(null);
+        if (level == null) {
+            report.warn(
+                    "it is not known whether commits of other sessions wait for the receiver: this session has a"
+                            + " synchronous_commit of its own, which hides the server's",
+                    "reset that setting for the role, the database and the connection string that check uses");
+        } else if (!level.waits()) {
+            report.fail(
+                    FailureKind.POSTGRES,
+                    "commits do not wait for the receiver: synchronous_commit is " + level.value(),
+                    level.remedy());
+            return;
+        }
         if (SlotProbe.slots(connection).stream().noneMatch(one -> one.name().equals(slot) && one.isActive())) {
             report.fail(
                     FailureKind.POSTGRES,
@@ -95,6 +101,8 @@ public record SynchronousProbe(
             report.skip("would commit a message to the WAL, and look for it in every required repository");
             return;
         }
+        // The role or the database of this session may be one of the exceptions.
+        await(connection.query("SET synchronous_commit = on"));
         SystemIdentifier system = new SystemIdentifier(requireNonNull(state.systemIdentifier()));
         WalSegmentSize size =
                 new WalSegmentSize((int) state.number("wal_segment_size").orElse(WalSegmentSize.DEFAULT.bytes()));

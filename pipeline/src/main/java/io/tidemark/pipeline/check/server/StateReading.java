@@ -24,6 +24,7 @@ import reactor.core.publisher.Mono;
 
 /** Reads the state of a server, with queries that every role may run. */
 final class StateReading {
+    /** Only settings that no role or database can change belong here, because a session sees its own values. */
     private static final List<String> SETTINGS = List.of(
             "archive_command",
             "archive_library",
@@ -41,7 +42,6 @@ final class StateReading {
             "recovery_min_apply_delay",
             "restore_command",
             "shared_preload_libraries",
-            "synchronous_commit",
             "synchronous_standby_names",
             "wal_level",
             "wal_segment_size");
