@@ -293,7 +293,8 @@ public final class WalArchiver {
     }
 
     private Mono<Void> store(ConfiguredRepository configured, PreparedFile file, SegmentKeys keys) {
-        return configured.use(repository -> Systems.requireAdmitted(repository, origin.system(), memory.admissions())
+        return configured.use(repository -> Systems.requireAdmitted(
+                        repository, origin.system(), origin.postgres(), memory.admissions())
                 .then(Mono.defer(() -> capture.into(repository, keys, file)))
                 .flatMap(stored -> new RepositoryPush(repository, origin.system(), stored, events).run()));
     }

@@ -26,7 +26,6 @@ import io.tidemark.pipeline.backup.wal.WalArrival;
 import io.tidemark.pipeline.backup.wal.WalOfBackup;
 import io.tidemark.pipeline.backup.wal.WalOwnership;
 import io.tidemark.pipeline.catalog.Node;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.BackupDefaults;
@@ -156,20 +155,19 @@ public final class OnlineBackup {
     /**
      * Backs the server up.
      *
-     * @param admit checks, before anything is written, that the repositories may hold backups of this system
+     * @param admit checks, before anything is written, that the repositories may hold backups of this server's system
      * @return the backup, after it and its WAL are durable in every required repository. Fails with {@code PostgresFailed}
      *     (connection lost, privilege missing, server promoted), {@code IntegrityFailed} (the data differ from the server's
      *     manifest), {@code DeadlinePassed} (WAL does not arrive), {@code KeysFailed} (a file is encrypted and has no key), or
      *     the error of a repository. A failed or cancelled backup has no manifest; {@code repair} removes its packs, unless the
      *     next backup continues with them. The server ends its side too
      */
-    public Mono<BackupResult> run(Function<SystemIdentifier, Mono<Void>> admit) {
+    public Mono<BackupResult> run(Function<OnlineServer, Mono<Void>> admit) {
         return Mono.defer(() -> {
                     Instant began = parts.clock().instant();
                     return Mono.usingWhen(
                             server,
-                            session -> admit.apply(
-                                            requireArchiving(session.server()).system())
+                            session -> admit.apply(requireArchiving(session.server()))
                                     .then(locate(session))
                                     .flatMap(found -> backUp(session, found, began)),
                             ServerSession::close);

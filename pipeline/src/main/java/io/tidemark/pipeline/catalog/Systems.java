@@ -9,11 +9,14 @@ import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -50,8 +53,28 @@ public final class Systems {
     /**
      * Completes if the system may write into the repository: the system has objects there, or no other system has, or it was
      * admitted. Otherwise fails with {@link IntegrityFailed}.
+     *
+     * @param postgres the major version of our system, for the message; 0 if it is not known
      */
-    public static Mono<Void> requireAdmitted(ObjectStore store, SystemIdentifier ours) {
+    public static Mono<Void> requireAdmitted(Repository repository, SystemIdentifier ours, int postgres) {
+        return requireAdmitted(repository.store(), ours, postgres, other -> described(repository, other));
+    }
+
+    /** @param opening is used only for the text of a refusal, and may fail */
+    public static Mono<Void> requireAdmitted(
+            ObjectStore store, SystemIdentifier ours, int postgres, Mono<Repository> opening) {
+        return requireAdmitted(
+                store,
+                ours,
+                postgres,
+                other -> Mono.usingWhen(
+                        opening,
+                        repository -> described(repository, other),
+                        repository -> Mono.fromRunnable(repository::close)));
+    }
+
+    private static Mono<Void> requireAdmitted(
+            ObjectStore store, SystemIdentifier ours, int postgres, Function<SystemIdentifier, Mono<String>> describe) {
         return first(store, ours + "/")
                 .switchIfEmpty(store.stat(admission(ours)).map(StoredObject::name))
                 // Ignore objects of our own system: another archiver may have stored the first one since.
@@ -59,17 +82,20 @@ public final class Systems {
                                 .filter(name -> system(name)
                                         .filter(found -> !found.equals(ours))
                                         .isPresent()))
-                        .flatMap(other ->
-                                Mono.error(refused(store, ours, system(other).orElseThrow()))))
+                        .map(name -> system(name).orElseThrow())
+                        .flatMap(
+                                other -> describe.apply(other).onErrorComplete().defaultIfEmpty(other.toString()))
+                        .flatMap(other -> Mono.error(refused(store, ours, postgres, other))))
                 .then();
     }
 
     /** Does the same, but asks the store only if the host's memory does not know the answer, and remembers the result. */
-    public static Mono<Void> requireAdmitted(Repository repository, SystemIdentifier ours, AdmissionMemory memory) {
+    public static Mono<Void> requireAdmitted(
+            Repository repository, SystemIdentifier ours, int postgres, AdmissionMemory memory) {
         return memory.knows(repository.marker(), ours)
                 .filter(known -> !known)
                 .flatMap(unknown ->
-                        requireAdmitted(repository.store(), ours).then(memory.remember(repository.marker(), ours)));
+                        requireAdmitted(repository, ours, postgres).then(memory.remember(repository.marker(), ours)));
     }
 
     /**
@@ -109,9 +135,28 @@ public final class Systems {
         return ObjectName.of(ADMISSIONS + system);
     }
 
-    private static IntegrityFailed refused(ObjectStore store, SystemIdentifier ours, SystemIdentifier other) {
+    /**
+     * Returns a system with its version and the time of its oldest WAL; empty if it has no WAL that can be read. Its end is left
+     * out: that needs a listing of everything, and PostgreSQL repeats a refused archive_command several times a minute.
+     */
+    private static Mono<String> described(Repository repository, SystemIdentifier system) {
+        SealedObjects objects = repository.objects();
+        return objects.names(ObjectNames.walPrefix(system))
+                .filter(name -> ObjectNames.walSegment(name) != null)
+                .next()
+                .flatMap(objects::facts)
+                .flatMap(facts -> Mono.justOrEmpty(facts.text("written").map(written -> {
+                    long postgres = facts.whole("postgres").orElse(0);
+                    return system + " (" + (postgres == 0 ? "" : "PostgreSQL " + postgres + ", ") + "WAL since "
+                            + TargetTime.print(UtcTime.parse(written).truncatedTo(ChronoUnit.SECONDS), ZoneOffset.UTC)
+                            + ")";
+                })));
+    }
+
+    private static IntegrityFailed refused(ObjectStore store, SystemIdentifier ours, int postgres, String other) {
         return new IntegrityFailed(
                 store.location() + " holds objects of system " + other + " and none of " + ours
+                        + (postgres == 0 ? "" : " (PostgreSQL " + postgres + ")")
                         + ", the system identifier of this data directory",
                 "two clusters must not share one root; after a major upgrade (pg_upgrade), or after initdb on purpose, "
                         + "run `tidemark init --new-system`");

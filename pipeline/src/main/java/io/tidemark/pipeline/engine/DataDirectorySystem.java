@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.PgControl;
@@ -23,5 +24,11 @@ public final class DataDirectorySystem {
         } catch (IOException failure) {
             throw new StoreFailed("cannot read " + dataDirectory.resolve(PgControl.PATH) + ": " + failure, failure);
         }
+    }
+
+    /** Returns the major version of a data directory; 0 if it is not known. Blocks. */
+    public static int postgres(Path directory) {
+        LocalSystem local = LocalSystem.in(directory);
+        return local == null ? 0 : local.postgres();
     }
 }

@@ -64,7 +64,9 @@ record Primary(
         }
         SystemIdentification found = await(connection.identifySystem());
         SystemIdentifier system = new SystemIdentifier(found.systemIdentifier());
-        targets.all().forEach(repository -> awaitDone(Systems.requireAdmitted(repository.store(), system)));
+        targets.all()
+                .forEach(repository -> awaitDone(Systems.requireAdmitted(
+                        repository, system, connection.server().majorVersion())));
         targets.requireNewest(system, found.timeline(), where);
         Primary primary = new Primary(
                 connection,

@@ -52,18 +52,19 @@ class SystemsTest {
     void firstObjectOfASystem_isRefusedIfAnotherSystemHasObjects() {
         SystemIdentifier ours = new SystemIdentifier(12);
         store.plant("tidemark.json", new byte[1]);
-        Systems.requireAdmitted(store, ours).block();
+        Systems.requireAdmitted(store, ours, 0, Mono.empty()).block();
 
         store.plant("1/wal/00000002.history", new byte[1]);
-        assertThatThrownBy(() -> Systems.requireAdmitted(store, ours).block())
+        assertThatThrownBy(() ->
+                        Systems.requireAdmitted(store, ours, 0, Mono.empty()).block())
                 .isInstanceOf(IntegrityFailed.class)
                 .hasMessageContaining("holds objects of system 1 and none of 12");
 
         store.plant(Systems.admission(ours).value(), new byte[1]);
-        Systems.requireAdmitted(store, ours).block();
+        Systems.requireAdmitted(store, ours, 0, Mono.empty()).block();
         store.uproot(Systems.admission(ours).value());
         store.plant("12/wal/00000002.history", new byte[1]);
-        Systems.requireAdmitted(store, ours).block();
+        Systems.requireAdmitted(store, ours, 0, Mono.empty()).block();
     }
 
     @Test
@@ -78,6 +79,7 @@ class SystemsTest {
             }
         };
 
-        StepVerifier.create(Systems.requireAdmitted(overtaken, ours)).verifyComplete();
+        StepVerifier.create(Systems.requireAdmitted(overtaken, ours, 0, Mono.empty()))
+                .verifyComplete();
     }
 }

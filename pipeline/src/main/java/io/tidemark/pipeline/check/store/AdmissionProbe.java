@@ -2,8 +2,8 @@ package io.tidemark.pipeline.check.store;
 
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
-import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -14,19 +14,20 @@ import reactor.core.publisher.Mono;
  *
  * @param system of the server or of the data directory; empty if neither is known
  */
-public record AdmissionProbe(Mono<SystemIdentifier> system, List<CheckedRepository> repositories) implements Probe {
+public record AdmissionProbe(Mono<LocalSystem> system, List<CheckedRepository> repositories) implements Probe {
 
     @Override
     public void examine(ProbeReport report) {
-        SystemIdentifier known = Probe.known(system).orElse(null);
+        LocalSystem known = Probe.known(system).orElse(null);
         if (known == null) {
             report.skip("neither a server nor a data directory identifies the system");
             return;
         }
         for (CheckedRepository repository : repositories) {
             try {
-                awaitDone(Systems.requireAdmitted(repository.root().store(), known));
-                report.ok(repository + " takes system " + known);
+                awaitDone(Systems.requireAdmitted(
+                        repository.root().store(), known.system(), known.postgres(), repository.opening()));
+                report.ok(repository + " takes system " + known.system());
             } catch (IntegrityFailed refused) {
                 report.fail(refused);
             } catch (RuntimeException notThere) {

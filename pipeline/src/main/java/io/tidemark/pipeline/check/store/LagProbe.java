@@ -42,7 +42,7 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
         // Repositories may keep an earlier system for different times.
         Set<SystemIdentifier> earlier = earlierSystems(looks);
         looks.replaceAll(look -> look.without(earlier));
-        newestWal(looks).forEach((system, newest) -> looks.forEach(look -> wal(look, system, newest, report)));
+        newestWal(looks).forEach((system, newest) -> looks.forEach(look -> wal(look, system, newest, looks, report)));
         newestBackups(looks)
                 .forEach(
                         label -> looks.stream()
@@ -61,8 +61,14 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
     private static Set<SystemIdentifier> earlierSystems(List<Look> looks) {
         Set<SystemIdentifier> systems = new HashSet<>();
         looks.forEach(look -> look.info.systems().forEach(system -> systems.add(system.system())));
+        Production production = systems.size() < 2 ? Production.NONE : production(looks);
+        systems.removeIf(system -> production.current() == null || production.isInDoubt() || production.is(system));
+        return systems;
+    }
+
+    private static Production production(List<Look> looks) {
         List<SystemLife> lives = new ArrayList<>();
-        for (Look look : systems.size() < 2 ? List.<Look>of() : looks) {
+        for (Look look : looks) {
             try (Repository opened = await(look.repository.opening())) {
                 lives.addAll(new SystemLives(
                                 opened.objects(),
@@ -72,12 +78,10 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
                         .read());
             }
         }
-        Production production = Production.of(lives, null);
-        systems.removeIf(system -> production.current() == null || production.isInDoubt() || production.is(system));
-        return systems;
+        return Production.of(lives, null);
     }
 
-    private void wal(Look look, SystemIdentifier system, WalSegmentName newest, ProbeReport report) {
+    private void wal(Look look, SystemIdentifier system, WalSegmentName newest, List<Look> all, ProbeReport report) {
         Inventory here = look.system(system).orElse(null);
         WalSegmentName last = here == null ? null : here.lastSegment();
         long behind = here == null ? -1 : here.segmentsBehind(newest);
@@ -86,7 +90,8 @@ public record LagProbe(List<CheckedRepository> repositories) implements Probe {
             return;
         }
         report.warn(
-                look.repository + " has WAL of system " + system + (last == null ? " not at all" : " up to " + last)
+                look.repository + " has WAL of system " + production(all).describe(system)
+                        + (last == null ? " not at all" : " up to " + last)
                         + ", another repository up to " + newest
                         + (behind < 0 ? "" : " (" + Plural.of(behind, "segment") + " behind)"),
                 "required repositories catch up with the next segment pushed; an optional one that was unreachable keeps the"

@@ -17,6 +17,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the long form of {@code info}, which follows its status. It also compares the repositories with each other. */
@@ -61,7 +63,7 @@ final class InfoText {
         return contents == null ? List.of() : contents.info().systems();
     }
 
-    /** Returns one line for each system of which another repository has newer WAL. */
+    /** Returns one line if another repository has newer WAL of production. */
     List<String> lags(Answer<Contents> look) {
         List<String> lags = new ArrayList<>();
         if (look.result() == null) {
@@ -79,13 +81,22 @@ final class InfoText {
                     .orElse(null);
             WalSegmentName lastHere = here == null ? null : here.lastSegment();
             if (here == null || lastHere == null) {
-                lags.add("system " + system + " has no WAL here, elsewhere up to " + last);
+                lags.add("system " + described(system) + " has no WAL here, elsewhere up to " + last);
             } else if (lastHere.compareTo(last) < 0) {
-                lags.add("system " + system + " ends with " + lastHere + " here, elsewhere with " + last
+                lags.add("system " + described(system) + " ends with " + lastHere + " here, elsewhere with " + last
                         + behind(here, last));
             }
         });
         return lags;
+    }
+
+    /** Describes a system by all repositories together, because the one that lags may know nothing of it. */
+    private String described(SystemIdentifier system) {
+        List<SystemLife> lives = looks.stream()
+                .flatMap(look -> Stream.ofNullable(look.result()))
+                .flatMap(contents -> contents.production().life(system).stream())
+                .toList();
+        return Production.of(lives, null).describe(system);
     }
 
     private static String behind(Inventory here, WalSegmentName newest) {

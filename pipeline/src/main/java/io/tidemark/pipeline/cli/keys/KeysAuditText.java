@@ -52,7 +52,7 @@ public final class KeysAuditText {
                 lines.add("  " + Printable.of(ErrorText.inOneLine(look.failure())));
             }
             for (AuditedSystem system : look.systems()) {
-                lines.add("  system      " + system.system());
+                lines.add("  system      " + look.production().describe(system.system()));
                 if (name == null) {
                     add(lines, system);
                 } else {

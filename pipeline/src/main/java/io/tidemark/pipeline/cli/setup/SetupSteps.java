@@ -130,7 +130,12 @@ final class SetupSteps {
     /** Fails if another system has taken the place of the one that the repositories know. */
     void requireKnownSystem() {
         try {
-            repositories().forEach(one -> awaitDone(Systems.requireAdmitted(context.store(cluster, one), system())));
+            repositories()
+                    .forEach(one -> awaitDone(Systems.requireAdmitted(
+                            context.store(cluster, one),
+                            system(),
+                            DataDirectorySystem.postgres(server.dataDirectory()),
+                            context.open(cluster, one))));
         } catch (IntegrityFailed other) {
             throw new IntegrityFailed(
                     String.valueOf(other.getMessage()),

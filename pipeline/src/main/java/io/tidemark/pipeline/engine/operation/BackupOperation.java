@@ -143,13 +143,14 @@ public final class BackupOperation {
     }
 
     public Finished run(OnlineBackup.Request request, Progress progress) {
-        return finished(alone(id -> online(request, progress, id).run(this::admitted)));
+        return finished(alone(
+                id -> online(request, progress, id).run(server -> admitted(server.system(), server.postgres()))));
     }
 
     /** Fails if a repository holds only objects of other clusters: two clusters must not share a directory there. */
-    private Mono<Void> admitted(SystemIdentifier system) {
+    private Mono<Void> admitted(SystemIdentifier system, int postgres) {
         return Flux.fromIterable(opened)
-                .transform(inTurn(repository -> Systems.requireAdmitted(repository.store(), system)))
+                .transform(inTurn(repository -> Systems.requireAdmitted(repository, system, postgres)))
                 .then();
     }
 
@@ -185,7 +186,8 @@ public final class BackupOperation {
 
     /** @param source data directory of a server that is stopped, and stays so until the end */
     public Finished run(Path source, Progress progress) {
-        DataDirectorySystem.read(source).ifPresent(system -> awaitDone(admitted(system)));
+        DataDirectorySystem.read(source)
+                .ifPresent(system -> awaitDone(admitted(system, DataDirectorySystem.postgres(source))));
         return finished(alone(id -> stopped(source, progress, id).run(source)));
     }
 

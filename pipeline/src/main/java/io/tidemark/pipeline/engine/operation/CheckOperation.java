@@ -177,7 +177,7 @@ public final class CheckOperation {
     private void addRepositories(CheckRun run, Mono<LocalSystem> local, List<CheckedRepository> repositories) {
         Mono<SystemIdentifier> system = local.map(LocalSystem::system);
         run.add("keyset", new KeysetProbe(cluster, context.keysets(cluster), repositories));
-        run.add("system", new AdmissionProbe(system, repositories));
+        run.add("system", new AdmissionProbe(local, repositories));
         run.add("restore", new RecoveryProbe(local, repositories, cluster, context.clock()));
         for (CheckedRepository repository : repositories) {
             run.add(

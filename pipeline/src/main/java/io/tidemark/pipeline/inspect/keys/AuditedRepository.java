@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.inspect.keys;
 
+import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.failure.ClusterHints;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What an audit found out about one repository.
  *
  * @param hints for its cluster, since one audit may cover several
+ * @param production knows the version and the dates of each system
  * @param systems empty if the repository could not be read
  * @param failure why it could not be read; otherwise null
  */
@@ -16,5 +18,6 @@ public record AuditedRepository(
         RepositorySettings repository,
         String location,
         ClusterHints hints,
+        Production production,
         List<AuditedSystem> systems,
         @Nullable Throwable failure) {}

@@ -6,10 +6,12 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.sinks.ObjectStore;
 import java.time.Clock;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -17,7 +19,7 @@ import reactor.core.scheduler.Scheduler;
  * likely belongs to another cluster and was configured by mistake.
  */
 public final class InitAdmission {
-    private final @Nullable SystemIdentifier system;
+    private final @Nullable LocalSystem local;
     private final Mode mode;
     private final Clock clock;
     private final String tool;
@@ -30,24 +32,29 @@ public final class InitAdmission {
         ADMIT
     }
 
-    /** @param system of the data directory; null if there is none, and then nothing is checked */
-    public InitAdmission(@Nullable SystemIdentifier system, Mode mode, Clock clock, String tool, Scheduler cpu) {
-        this.system = system;
+    /** @param local of the data directory; null if there is none, and then nothing is checked */
+    public InitAdmission(@Nullable LocalSystem local, Mode mode, Clock clock, String tool, Scheduler cpu) {
+        this.local = local;
         this.mode = mode;
         this.clock = clock;
         this.tool = tool;
         this.cpu = cpu;
     }
 
-    /** Fails if the repository has only objects of other systems, unless a new one may be admitted. */
-    void check(ObjectStore store) {
-        if (system != null && mode == Mode.REFUSE) {
-            awaitDone(Systems.requireAdmitted(store, system));
+    /**
+     * Fails if the repository has only objects of other systems, unless a new one may be admitted.
+     *
+     * @param opening is used only for the text of a refusal
+     */
+    void check(ObjectStore store, Mono<Repository> opening) {
+        if (local != null && mode == Mode.REFUSE) {
+            awaitDone(Systems.requireAdmitted(store, local.system(), local.postgres(), opening));
         }
     }
 
     /** Records that the system is production now, if that was requested and the repository knows other systems. */
     void admit(Repository repository) {
+        SystemIdentifier system = local == null ? null : local.system();
         if (system != null
                 && mode == Mode.ADMIT
                 && await(Systems.of(repository.store())

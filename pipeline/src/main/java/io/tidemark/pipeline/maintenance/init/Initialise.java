@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import reactor.core.publisher.Mono;
 
 /**
  * Creates a cluster's root in each of its repositories, or completes what an interrupted run left.
@@ -86,7 +87,7 @@ public final class Initialise {
         for (InitTarget target : targets) {
             ObjectStore store = await(target.store());
             roots.add(InitRoot.look(target, store));
-            admission.check(store);
+            admission.check(store, Mono.defer(() -> repositories.open(target.name(), target.requirement(), store)));
         }
         try (InitSource source =
                 roots.stream().anyMatch(InitRoot::hasKeyset) ? highest(roots) : create(roots, recoveryKey)) {

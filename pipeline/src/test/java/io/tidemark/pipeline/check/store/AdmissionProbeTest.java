@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
@@ -19,7 +20,8 @@ final class AdmissionProbeTest {
     private final Fixture fixture = new Fixture();
 
     private static Finding only(Mono<SystemIdentifier> system, CheckedRepository repository) {
-        return Probing.only("system", new AdmissionProbe(system, List.of(repository)));
+        return Probing.only(
+                "system", new AdmissionProbe(system.map(one -> LocalSystem.running(one, 17)), List.of(repository)));
     }
 
     @Test

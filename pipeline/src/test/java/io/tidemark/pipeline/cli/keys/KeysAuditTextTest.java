@@ -8,6 +8,7 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.pipeline.catalog.CaptureName;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.manifest.FileState;
+import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -94,8 +95,8 @@ final class KeysAuditTextTest {
 
     @Test
     void code_ifARepositoryCannotBeRead_isNeverThatOfASafeKey() {
-        AuditedRepository away =
-                new AuditedRepository(settings(), "/away", ClusterHints.NONE, List.of(), new StoreFailed("it is away"));
+        AuditedRepository away = new AuditedRepository(
+                settings(), "/away", ClusterHints.NONE, Production.NONE, List.of(), new StoreFailed("it is away"));
 
         assertThat(KeysAuditCommand.code(List.of(away), new KeyName("any"))).isEqualTo(ExitCode.STORE);
         assertThat(new KeysAuditText(List.of(away), new KeyName("any")).lines())
@@ -114,7 +115,8 @@ final class KeysAuditTextTest {
     }
 
     private static AuditedRepository look(PlantedRepository planted) {
-        return new AuditedRepository(settings(), "/backup/tidemark/prod", ClusterHints.NONE, planted.audit(), null);
+        return new AuditedRepository(
+                settings(), "/backup/tidemark/prod", ClusterHints.NONE, Production.NONE, planted.audit(), null);
     }
 
     private static RepositorySettings settings() {

@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.IntegrityFailed;
@@ -271,7 +272,7 @@ class InitialiseTest {
         run(List.of(first), SYSTEM, InitAdmission.Mode.ADMIT);
         assertThat(first.names()).contains(Systems.admission(SYSTEM).value());
         run(List.of(first), SYSTEM, InitAdmission.Mode.REFUSE);
-        Systems.requireAdmitted(first, SYSTEM).block();
+        Systems.requireAdmitted(first, SYSTEM, 17, Mono.empty()).block();
     }
 
     @Test
@@ -313,7 +314,12 @@ class InitialiseTest {
                 access,
                 new RepositoryAccess(access, Schedulers.immediate()),
                 maker,
-                new InitAdmission(system, mode, CLOCK, "test", Schedulers.immediate()),
+                new InitAdmission(
+                        system == null ? null : LocalSystem.running(system, 17),
+                        mode,
+                        CLOCK,
+                        "test",
+                        Schedulers.immediate()),
                 CLOCK,
                 RANDOM);
     }

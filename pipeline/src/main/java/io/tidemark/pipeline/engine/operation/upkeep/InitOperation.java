@@ -4,7 +4,7 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositoryPlace;
@@ -87,11 +87,13 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     /** Returns the system identifier of the data directory; null if none is configured, or initdb has not run yet. */
-    private @Nullable SystemIdentifier system() {
+    private @Nullable LocalSystem system() {
         Path directory = cluster.dataDirectory();
         return directory == null
                 ? null
-                : await(Mono.fromCallable(() -> DataDirectorySystem.read(directory))
+                : await(Mono.fromCallable(() -> DataDirectorySystem.read(directory)
+                                        .map(system ->
+                                                LocalSystem.running(system, DataDirectorySystem.postgres(directory))))
                                 .subscribeOn(context.files()))
                         .orElse(null);
     }

@@ -3,12 +3,15 @@ package io.tidemark.pipeline.engine.operation.upkeep;
 import static io.tidemark.pipeline.control.Await.await;
 
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.catalog.production.SystemLives;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.inspect.keys.AuditedRepository;
+import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.keys.GenerationMaker;
 import io.tidemark.pipeline.keys.KeysetAccess;
@@ -63,9 +66,11 @@ public record KeysOperation(CommandContext context, ClusterSettings cluster) {
         ClusterHints hints = context.hints(cluster.name());
         Mono<Repository> opening = context.open(cluster, settings);
         try (Repository repository = await(opening)) {
-            return new AuditedRepository(settings, location, hints, new KeyAudit().of(repository, progress), null);
+            List<AuditedSystem> systems = new KeyAudit().of(repository, progress);
+            Production production = Production.of(SystemLives.of(repository).read(), null);
+            return new AuditedRepository(settings, location, hints, production, systems, null);
         } catch (RuntimeException failure) {
-            return new AuditedRepository(settings, location, hints, List.of(), failure);
+            return new AuditedRepository(settings, location, hints, Production.NONE, List.of(), failure);
         }
     }
 
