@@ -50,13 +50,8 @@ final class ExtractTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "pg_tde"})
     void deleteWithoutWhere_andADrop_areUndone(String kind, TestEnvironment given) throws Exception {
-        environment = given;
         try (Cluster made = kind.equals("plain") ? Cluster.of(given).withoutPgTde() : Cluster.encrypted(given)) {
-            cluster = made;
-            clients = PostgresClients.programs(given.scratch());
-            scratch = cluster.newDirectory("s");
-            files = cluster.newDirectory("files");
-            begin();
+            begin(given, made);
             try (Connection session = server.connect("crm")) {
                 Cluster.execute(
                         session,
@@ -85,13 +80,8 @@ final class ExtractTest {
 
     @Test
     void sequences_moveForwardIfTheyAreBehind_andNeverBack(TestEnvironment given) throws Exception {
-        environment = given;
         try (Cluster made = Cluster.of(given)) {
-            cluster = made;
-            clients = PostgresClients.programs(given.scratch());
-            scratch = cluster.newDirectory("s");
-            files = cluster.newDirectory("files");
-            begin();
+            begin(given, made);
             try (Connection session = server.connect("crm")) {
                 Cluster.execute(session, NUMBERED + INSERT.formatted(100));
                 Cluster.archiveEverything(session);
@@ -123,7 +113,12 @@ final class ExtractTest {
         }
     }
 
-    private void begin() throws SQLException {
+    private void begin(TestEnvironment given, Cluster made) throws SQLException {
+        environment = given;
+        cluster = made;
+        clients = PostgresClients.programs(given.scratch());
+        scratch = cluster.newDirectory("s");
+        files = cluster.newDirectory("files");
         cluster.initRepositories();
         server = cluster.newServer(Map.of(), "--wal-segsize=1");
         server.start();

@@ -33,10 +33,9 @@ import reactor.core.publisher.MonoSink;
  * }</pre>
  *
  * <p><b>Threads.</b> A thread may wait only if it belongs to one operation: the thread of a command, of a test, or of {@link #sequential}.
- *
  * Event loops and the threads of pools are refused, because the awaited work may need the same thread. So never call a method that
  * waits from the lambda of a Reactor operator: wrap the call in {@link #sequential}. To run requests at the same time, wait for one
- * publisher that makes them all: {@code awaitList(names.flatMap(store::get, 8))}.
+ * publisher that makes them all: {@code awaitList(names.transform(sideBySide(store::get, 8)))}.
  *
  * <p><b>Failures</b> are thrown as the publisher has signalled them. Only checked exceptions are wrapped: an {@link IOException} in an
  * {@link UncheckedIOException}, any other by {@link Exceptions#propagate}. {@link #sequential} unwraps both again. Of failures

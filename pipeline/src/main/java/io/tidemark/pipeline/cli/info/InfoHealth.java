@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -94,9 +93,10 @@ final class InfoHealth {
 
     /** Returns the recovery window, which must be known. Its beginning is rounded up and its end down, so that a restore accepts both. */
     static String window(Recoverable moments) {
-        Instant first = requireNonNull(moments.from()).plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
         Instant until = requireNonNull(moments.until());
-        return first.isAfter(until) ? "to " + until : "from " + time(first) + " to " + time(until);
+        Instant first = RecoveryWindow.firstSecond(requireNonNull(moments.from()), until);
+        boolean hasWholeSecond = first.getNano() == 0;
+        return hasWholeSecond ? "from " + time(first) + " to " + time(until) : "to " + until;
     }
 
     static String time(Instant time) {

@@ -19,7 +19,6 @@ import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import io.tidemark.pipeline.restore.RestoreSource;
 import io.tidemark.pipeline.restore.history.CatalogReader;
@@ -114,32 +113,21 @@ final class ClusterReader {
         return notes;
     }
 
+    /** At most one system fits: if there are several, {@link SystemChoice} has put its choice into the request. */
     private Restorable systemOf(List<Restorable> systems) {
         SystemIdentifier asked = request.system();
         BackupLabel label = request.backup();
-        List<Restorable> fitting = systems.stream()
+        return systems.stream()
                 .filter(system -> !system.inventory().manifests().isEmpty())
                 .filter(system -> asked == null || system.system().equals(asked))
                 .filter(system ->
                         label == null || system.inventory().manifests().containsKey(label))
-                .toList();
-        if (fitting.size() == 1) {
-            return fitting.get(0);
-        }
-        String where =
-                "repository \"" + source.name() + "\" at " + source.store().location();
-        if (fitting.isEmpty()) {
-            throw new RefusedForSafety(
-                    where + " has no backup" + (label == null ? "" : " " + label)
-                            + (asked == null ? "" : " of system " + asked),
-                    backupsThere(systems));
-        }
-        throw new UsageError(
-                where + " has backups of " + fitting.size() + " systems: "
-                        + fitting.stream()
-                                .map(system -> system.system().toString())
-                                .toList(),
-                "choose one: --system-identifier, or --backup with a label");
+                .findFirst()
+                .orElseThrow(() -> new RefusedForSafety(
+                        "repository \"" + source.name() + "\" at "
+                                + source.store().location() + " has no backup" + (label == null ? "" : " " + label)
+                                + (asked == null ? "" : " of system " + asked),
+                        backupsThere(systems)));
     }
 
     private static String backupsThere(List<Restorable> systems) {
