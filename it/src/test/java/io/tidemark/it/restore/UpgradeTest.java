@@ -130,6 +130,33 @@ final class UpgradeTest {
         softly.check(() -> assertThat(recovered(elsewhere())).isEqualTo(last.state()));
     }
 
+    @Test
+    void upgradeIntoAnotherDirectory_thatTheConfigurationLacks_isNoticed(SoftAssertions softly) throws Exception {
+        cluster.initRepositories();
+        PostgresServer old = cluster.newServerWith(ledger);
+        PostgresServer upgraded =
+                MajorUpgrade.into(cluster, old, 18, "upgraded").server();
+        Files.writeString(upgraded.dataDirectory().resolve("postgresql.auto.conf"), "");
+        upgraded.start();
+        String connection = "--set=cluster.prod.connection=" + cluster.connection(upgraded);
+
+        Programs.Outcome rehearsed =
+                cluster.product().run("rehearse", "--scratch", scratch, "--pg-bin", programs(), connection);
+        softly.assertThat(rehearsed.exit()).isEqualTo(8);
+        softly.assertThat(rehearsed.said())
+                .contains("production has no backup: it is the new system " + system(upgraded));
+        softly.assertThat(cluster.product().run("backup", connection).said()).contains("`tidemark setup --new-system`");
+
+        // The other cluster runs, and nobody must be told to stop it.
+        String two = "default-cluster: other\n"
+                + Files.readString(cluster.product().configuration())
+                        .replaceFirst(
+                                "(?m)^cluster:\n", "$0  other: { data-directory: " + upgraded.dataDirectory() + " }\n");
+        Programs.Outcome unnamed = cluster.productWith("two.yaml", two)
+                .run("setup", "--new-system", "--dry-run", "--data-directory=" + cluster.newDirectory("third"));
+        softly.assertThat(unnamed.said()).contains("say which with --cluster").doesNotContain("stop it");
+    }
+
     private static String system(PostgresServer server) {
         return DataDirectorySystem.read(server.dataDirectory()).orElseThrow().toString();
     }

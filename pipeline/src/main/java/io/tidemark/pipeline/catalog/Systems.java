@@ -159,7 +159,7 @@ public final class Systems {
                         + (postgres == 0 ? "" : " (PostgreSQL " + postgres + ")")
                         + ", the system identifier of this data directory",
                 "two clusters must not share one root; after a major upgrade (pg_upgrade), or after initdb on purpose, "
-                        + "run `tidemark init --new-system`");
+                        + "run `tidemark setup --new-system`; or, if data-directory names the new cluster, `tidemark init --new-system`");
     }
 
     private static Mono<ObjectName> first(ObjectStore store, String prefix) {

@@ -68,6 +68,12 @@ record ServerChoice(
 
     /** Returns the server that replaces the cluster's old one, and changes the settings that do not lead to it. */
     LocalServer successor(ChangedConfiguration changed) {
+        if (context.options().cluster() == null
+                && context.configuration().clusters().size() > 1) {
+            throw new UsageError(
+                    "several clusters are configured, and --new-system does not take the default",
+                    "say which with --cluster");
+        }
         ClusterSettings cluster = context.cluster();
         Path old = cluster.dataDirectory();
         boolean oldRuns = old != null && LocalServer.runsIn(old);
@@ -81,12 +87,6 @@ record ServerChoice(
                         "stop it first. To back up both, give the new one a name of its own: --cluster NAME, without --new-system");
             }
             changed.set("data-directory", data.toString());
-        }
-        if (context.options().cluster() == null
-                && context.configuration().clusters().size() > 1) {
-            throw new UsageError(
-                    "several clusters are configured, and --new-system does not take the default",
-                    "say which with --cluster");
         }
         LocalServer server = LocalServer.find(data, connection);
         if (isSet("rehearse.pg-bin")) {

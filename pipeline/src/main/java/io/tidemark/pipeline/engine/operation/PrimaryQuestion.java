@@ -4,7 +4,10 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
@@ -13,14 +16,17 @@ import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.RestoreRequest;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/** Asks the server that a new standby is to follow which system and timeline it has. The archive alone cannot always tell. */
+/** Asks a running server which system and timeline it has. The archive alone cannot always tell. */
 final class PrimaryQuestion {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
     private PrimaryQuestion() {}
 
     /**
-     * Returns the request for that system and timeline, unless the user has named others.
+     * Returns the request of a new standby for the system and timeline of its primary, unless the user has named others.
      *
      * @param conninfo is read as libpq reads it, because the standby will do the same
      * @throws TidemarkException if the server cannot be asked
@@ -40,7 +46,28 @@ final class PrimaryQuestion {
                     ? ofSystem.withTimeline(found.timeline())
                     : ofSystem;
         } finally {
-            awaitCleanUp(Duration.ofSeconds(5), session.close());
+            awaitCleanUp(PATIENCE, session.close());
+        }
+    }
+
+    /** Returns the system of the server behind a connection string of the configuration; empty if it does not answer in time. */
+    static Optional<LocalSystem> running(CommandContext context, String conninfo) {
+        try {
+            return Await.within(PATIENCE, () -> Optional.of(identify(context, conninfo)), Optional::empty);
+        } catch (TidemarkException silent) {
+            return Optional.empty();
+        }
+    }
+
+    private static LocalSystem identify(CommandContext context, String conninfo) {
+        PostgresConnection session =
+                await(context.postgres().connect(context.connection(conninfo), SessionMode.REPLICATION));
+        try {
+            return LocalSystem.running(
+                    new SystemIdentifier(await(session.identifySystem()).systemIdentifier()),
+                    session.server().majorVersion());
+        } finally {
+            awaitCleanUp(PATIENCE, session.close());
         }
     }
 }

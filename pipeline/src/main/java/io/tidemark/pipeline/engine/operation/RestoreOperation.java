@@ -38,6 +38,7 @@ import io.tidemark.pipeline.restore.plan.SystemChoice;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.sinks.StoreException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -121,7 +122,20 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** Today's data directory says nothing about an earlier state of a bucket. */
     private SystemChoice systemChoice() {
-        return new SystemChoice(context.asOf().isPresent() ? null : LocalSystem.in(cluster.dataDirectory()), stranger);
+        return new SystemChoice(context.asOf().isPresent() ? null : localSystem(), stranger);
+    }
+
+    /** After pg_upgrade, data-directory may still name the old cluster, which is stopped, while the new one answers in its place. */
+    private @Nullable LocalSystem localSystem() {
+        LocalSystem local = LocalSystem.in(cluster.dataDirectory());
+        String connection = cluster.connection();
+        if (stranger == SystemChoice.Stranger.IGNORED
+                || connection == null
+                || local != null && local.lastRun().equals(Instant.MAX)
+                || cluster.dataDirectory() == null) {
+            return local;
+        }
+        return PrimaryQuestion.running(context, connection).orElse(local);
     }
 
     /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */
