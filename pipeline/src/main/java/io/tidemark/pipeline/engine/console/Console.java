@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.console;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.engine.console.GlobalOptions.Verbosity;
 import io.tidemark.pipeline.failure.ClusterHints;
 import java.io.FileDescriptor;
@@ -117,7 +119,7 @@ public final class Console {
     }
 
     public ClusterHints hints() {
-        return hints.get();
+        return requireNonNull(hints.get());
     }
 
     /** Returns the same streams without {@link #hints}, for lines that show the user's own text without quotes. */

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.engine.console;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.json.JsonSentences;
 import java.io.PrintStream;
@@ -21,7 +23,7 @@ final class HintedLines extends PrintStream {
     @Override
     public void println(@Nullable String text) {
         String line = String.valueOf(text);
-        ClusterHints now = hints.get();
+        ClusterHints now = requireNonNull(hints.get());
         if (now.mayChange(line)) {
             line = line.startsWith("{\"") ? JsonSentences.changed(line, now::in) : now.in(line);
         }
