@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.archive.ServerKeys.KeysChanged;
@@ -9,6 +10,7 @@ import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.WalState;
+import io.tidemark.pipeline.catalog.log.ArchiverIndex;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
@@ -22,6 +24,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -62,6 +65,9 @@ public final class WalArchiver {
      * was found, still encrypted.
      */
     private static final int KEYS_SHARE = 4;
+
+    /** Time limit for an update of the index. The next file waits for it. */
+    private static final Duration INDEX_PATIENCE = Duration.ofSeconds(5);
 
     /** Time limit for the principal key if another push has lately waited for it in vain. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
@@ -147,7 +153,7 @@ public final class WalArchiver {
     public Mono<Void> push(Path file, Mono<Void> turn) {
         return Mono.fromCallable(() -> offeredFile(file))
                 .subscribeOn(files)
-                .flatMap(offered -> archive(offered, turn, READINGS))
+                .flatMap(offered -> archive(offered, turn, READINGS).thenReturn(offered.name()))
                 .timeout(settings.deadline(), files)
                 .onErrorMap(
                         TimeoutException.class,
@@ -157,7 +163,27 @@ public final class WalArchiver {
                                 e))
                 .doOnError(why -> events.report(Event.of(ArchiveEvent.NOT_ARCHIVED)
                         .with("file", file.getFileName())
-                        .because(why)));
+                        .because(why)))
+                .elapsed(files)
+                .flatMap(done -> updateIndex(done.getT2(), settings.deadline().minusMillis(done.getT1())));
+    }
+
+    /** Never fails: the file is archived, and {@code backup} or {@code expire} add to the index what is left out here. */
+    private Mono<Void> updateIndex(WalFileName file, Duration timeLeft) {
+        ArchiverIndex index = new ArchiverIndex(origin.system(), origin.segmentSize());
+        if (!(file instanceof WalFileName.Segment segment)
+                || !index.isDueAfter(segment.name())
+                || timeLeft.compareTo(INDEX_PATIENCE.multipliedBy(2)) < 0) {
+            return Mono.empty();
+        }
+        return Flux.fromStream(repositories.stream().filter(ConfiguredRepository::required))
+                .transform(sideBySide(
+                        configured -> configured
+                                .use(repository -> sequential(() -> index.update(repository.objects(), segment.name())))
+                                .onErrorComplete(),
+                        repositories.size()))
+                .then()
+                .timeout(INDEX_PATIENCE, Mono.empty(), files);
     }
 
     private OfferedFile offeredFile(Path file) {

@@ -24,6 +24,7 @@ import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.StoredObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -216,8 +217,13 @@ public final class SealedReading {
     public Mono<Facts> facts(ObjectName name) {
         return store.stat(name)
                 .switchIfEmpty(Mono.error(() -> new ObjectMissing(name + " is not in " + store.location(), null)))
-                .flatMap(object -> factsJson(name, object.sizeBytes()))
-                .map(json -> Facts.parse(name.value(), json));
+                .flatMap(this::facts);
+    }
+
+    /** Does the same for an object that a listing has shown, which spares the request for its length. */
+    public Mono<Facts> facts(StoredObject object) {
+        return Mono.defer(() -> factsJson(object.name(), object.sizeBytes()))
+                .map(json -> Facts.parse(object.name().value(), json));
     }
 
     private Mono<String> factsJson(ObjectName name, long sealedLength) {

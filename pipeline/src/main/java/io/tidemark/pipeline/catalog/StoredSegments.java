@@ -34,6 +34,17 @@ public final class StoredSegments {
     /** Null unless streamed WAL counts too. */
     private final @Nullable WalSegmentSize streamedSize;
 
+    private final Shortcut shortcut;
+
+    /** A cheaper way to the answers of {@link #find}. */
+    @FunctionalInterface
+    public interface Shortcut {
+        Shortcut NONE = (segment, asking) -> asking;
+
+        /** @param asking gets the answer from the store */
+        Mono<Form> find(WalSegmentName segment, Mono<Form> asking);
+    }
+
     /** One object that holds a segment. For streamed WAL it is the last piece. */
     public record Form(CatalogName name, Facts facts) {
         public boolean isEncrypted() {
@@ -57,14 +68,16 @@ public final class StoredSegments {
     /** @param names returns the object of a segment, which is not always the normal one if WAL was written twice */
     public StoredSegments(
             SealedObjects objects, SystemIdentifier system, @Nullable Function<WalSegmentName, ObjectName> names) {
-        this(objects, system, names, null);
+        this(objects, system, names, null, Shortcut.NONE);
     }
 
     private StoredSegments(
             SealedObjects objects,
             SystemIdentifier system,
             @Nullable Function<WalSegmentName, ObjectName> names,
-            @Nullable WalSegmentSize streamedSize) {
+            @Nullable WalSegmentSize streamedSize,
+            Shortcut shortcut) {
+        this.shortcut = shortcut;
         this.objects = objects;
         this.system = system;
         this.names = names;
@@ -73,7 +86,12 @@ public final class StoredSegments {
 
     /** Returns a reader that puts a segment together from streamed pieces if it is not archived. Zeros follow where the pieces end. */
     public StoredSegments withStreamed(WalSegmentSize size) {
-        return new StoredSegments(objects, system, names, size);
+        return new StoredSegments(objects, system, names, size, shortcut);
+    }
+
+    /** Returns a reader whose {@link #find} takes a shortcut for segments that have their first content. */
+    public StoredSegments with(Shortcut other) {
+        return new StoredSegments(objects, system, names, streamedSize, other);
     }
 
     public SystemIdentifier system() {
@@ -92,6 +110,11 @@ public final class StoredSegments {
 
     /** Emits an object that holds the segment. Needs no key of pg_tde. */
     public Mono<Form> find(WalSegmentName segment) {
+        return Mono.defer(
+                () -> haveFirstContents(Stream.of(segment)) ? shortcut.find(segment, ask(segment)) : ask(segment));
+    }
+
+    private Mono<Form> ask(WalSegmentName segment) {
         return archivedForm(segment)
                 .onErrorResume(
                         ObjectMissing.class,

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -101,6 +102,24 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
                                 : Flux.fromIterable(beginningsFrom(from))
                                         .transform(inTurn(digits -> objects.names(prefix + digits), 1)));
         return names.mapNotNull(StreamedSegments::pieceOf);
+    }
+
+    /**
+     * Returns the pieces from a segment on, with few requests however many pieces come before it. Where a listing cannot begin at any name, the
+     * result ends at the first segment without pieces, unless it begins at the timeline's segment 0.
+     */
+    public Flux<StreamPiece> piecesFrom(WalSegmentName first, WalSegmentSize size) {
+        if (objects.store().listsFromAnyName() || first.start(size).value() == 0) {
+            return pieces(first.timeline(), first.start(size));
+        }
+        return Flux.fromStream(() -> Stream.iterate(first, segment -> segment.next(size)))
+                .transform(inTurn(
+                        segment -> namesIn(segment, size)
+                                .mapNotNull(StreamedSegments::pieceOf)
+                                .collectList(),
+                        1))
+                .takeWhile(pieces -> !pieces.isEmpty())
+                .flatMapIterable(pieces -> pieces, 1);
     }
 
     /** Returns the first digits of all positions from this one on, in order: for 0e00 these are 0e, 0f, 1, 2 and so on up to f. */

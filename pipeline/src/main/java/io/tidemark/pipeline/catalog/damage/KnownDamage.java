@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The damage of one system that matters: what a kept backup needs, or a recovery from one. Damage of objects that have expired is
@@ -65,6 +66,15 @@ public record KnownDamage(List<Finding> findings, Map<BackupLabel, Damage> backu
 
     public boolean blocks(WalSegmentName segment) {
         return blocked.stream().anyMatch(span -> span.contains(segment));
+    }
+
+    /** Returns the same damage, with more segments that cannot be replayed. */
+    public KnownDamage blocking(List<WalSegmentName> segments) {
+        return new KnownDamage(
+                findings,
+                backups,
+                Stream.concat(blocked.stream(), segments.stream().map(one -> new LogSpan(one, one)))
+                        .toList());
     }
 
     /** Returns those of the backups that can be restored. */

@@ -64,6 +64,7 @@ public final class ArchivedLog {
     private final LogIndex index;
     private final Uninspected uninspected;
     private final Predicate<WalSegmentName> listed;
+    private final Predicate<WalSegmentName> asked;
     private final NavigableMap<WalSegmentName, Throwable> unreadable = new ConcurrentSkipListMap<>();
     private final AtomicBoolean hasPassedOver = new AtomicBoolean();
 
@@ -85,10 +86,16 @@ public final class ArchivedLog {
         this.index = new LogIndex(objects, system);
         this.uninspected = Uninspected.READ;
         this.listed = any -> true;
+        this.asked = any -> true;
     }
 
-    private ArchivedLog(ArchivedLog all, Uninspected uninspected, Predicate<WalSegmentName> listed) {
+    private ArchivedLog(
+            ArchivedLog all,
+            Uninspected uninspected,
+            Predicate<WalSegmentName> listed,
+            Predicate<WalSegmentName> asked) {
         this.listed = listed;
+        this.asked = asked;
         this.objects = all.objects;
         this.system = all.system;
         this.size = all.size;
@@ -99,12 +106,17 @@ public final class ArchivedLog {
 
     /** Returns the same log, whose searches skip segments that were never inspected instead of reading them. */
     public ArchivedLog ofInspected() {
-        return new ArchivedLog(this, Uninspected.PASSED_OVER, listed);
+        return new ArchivedLog(this, Uninspected.PASSED_OVER, listed, asked);
     }
 
     /** Returns the same log, whose searches ask only for the segments that a listing has shown. */
     public ArchivedLog ofListed(Predicate<WalSegmentName> stored) {
-        return new ArchivedLog(this, uninspected, stored);
+        return new ArchivedLog(this, uninspected, stored, asked);
+    }
+
+    /** Returns the same log, whose searches skip a segment that the index does not know, unless it passes the test. */
+    public ArchivedLog asking(Predicate<WalSegmentName> unindexed) {
+        return new ArchivedLog(this, uninspected, listed, unindexed);
     }
 
     /** Whether a search has skipped a segment that was never inspected. */
@@ -196,7 +208,7 @@ public final class ArchivedLog {
     }
 
     /** Segments of one directory, with what the index knows about them. */
-    private record KnownRun(LogSpan span, Map<WalSegmentName, SegmentLog> segments) {}
+    private record KnownRun(LogSpan span, Map<WalSegmentName, IndexLine> segments) {}
 
     /** Returns empty if the index knows all segments of the directory, and none of them can contain the answer. */
     private Mono<KnownRun> known(LogSpan span, LogQuestion question) {
@@ -211,7 +223,7 @@ public final class ArchivedLog {
                             RunLog known = group.run(run);
                             return known == null || !known.isComplete(size) || question.mayBeIn(known.facts());
                         })
-                        .flatMap(group -> index.segments(contents, run).defaultIfEmpty(Map.of()))
+                        .flatMap(group -> index.lines(contents, run).defaultIfEmpty(Map.of()))
                         .map(segments -> new KnownRun(span, segments)));
     }
 
@@ -226,8 +238,11 @@ public final class ArchivedLog {
     private Flux<SegmentLog> segments(KnownRun run, LogSpan.Order order, LogQuestion question) {
         return Flux.fromStream(() -> run.span().names(size, order))
                 .filter(segment -> {
-                    SegmentLog known = run.segments().get(segment);
-                    return listed.test(segment) && (known == null || question.mayBeIn(known.facts()));
+                    IndexLine known = run.segments().get(segment);
+                    return listed.test(segment)
+                            && (known == null
+                                    ? asked.test(segment)
+                                    : question.mayBeIn(known.log().facts()));
                 })
                 .transform(sideBySideInOrder(
                         segment -> described(segment, run.segments().get(segment)), AT_ONCE, 1))
@@ -242,9 +257,9 @@ public final class ArchivedLog {
     private record Described(WalSegmentName segment, Mono<SegmentLog> whole) {}
 
     /** Returns empty if the segment is missing. */
-    private Mono<Described> described(WalSegmentName segment, @Nullable SegmentLog known) {
-        return known != null && known.facts().cut().isEmpty()
-                ? Mono.just(new Described(segment, Mono.just(known)))
+    private Mono<Described> described(WalSegmentName segment, @Nullable IndexLine known) {
+        return known != null && known.log().facts().cut().isEmpty()
+                ? Mono.just(new Described(segment, Mono.just(known.log())))
                 : segments.find(segment)
                         .map(form -> new Described(segment, of(segment, form)))
                         .onErrorResume(ObjectMissing.class, missing -> Mono.empty())
@@ -296,16 +311,6 @@ public final class ArchivedLog {
      */
     public Mono<SegmentLog> of(WalSegmentName segment) {
         return segments.find(segment).flatMap(form -> of(segment, form));
-    }
-
-    /** Returns the stored description of a segment; empty if it was never inspected. */
-    Mono<SegmentLog> stored(WalSegmentName segment) {
-        return segments.find(segment)
-                .filter(form -> !form.isStreamed() && !form.isEncrypted())
-                .map(StoredSegments.Form::facts)
-                .flatMap(facts -> Mono.justOrEmpty(LogFactsField.of(facts))
-                        .switchIfEmpty(Mono.defer(() -> index.segment(segment)))
-                        .map(found -> new SegmentLog(segment, archived(segment, facts), found)));
     }
 
     private Mono<SegmentLog> of(WalSegmentName segment, StoredSegments.Form form) {
@@ -369,7 +374,7 @@ public final class ArchivedLog {
         });
     }
 
-    private static Instant archived(WalSegmentName segment, Facts facts) {
+    static Instant archived(WalSegmentName segment, Facts facts) {
         return facts.text("written")
                 .map(UtcTime::parse)
                 .orElseThrow(() -> new IntegrityFailed(segment + " does not say when it was archived"));

@@ -10,9 +10,14 @@ import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Facts;
+import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.log.LogIndex.Contents;
 import io.tidemark.pipeline.catalog.log.LogIndex.Counted;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -94,28 +99,64 @@ public final class IndexKeeper {
         if (count(spans) - (before == null ? 0 : before.count()) < leastNew) {
             return true;
         }
-        Map<WalSegmentName, SegmentLog> segments =
-                new TreeMap<>(awaitOptional(log.index().segments(contents, run)).orElse(Map.of()));
+        Map<WalSegmentName, IndexLine> segments =
+                new TreeMap<>(awaitOptional(log.index().lines(contents, run)).orElse(Map.of()));
+        Map<ObjectName, StoredObject> listed = await(
+                ListedMetadata.listing(log.objects(), log.system(), spans.get(0).first()));
         // A segment may have expired since the listing. One that is corrupt is left out, and searches then meet it
         // themselves.
-        List<Optional<SegmentLog>> read = awaitList(Flux.fromIterable(LogSpan.names(spans, size)
+        List<Optional<IndexLine>> read = awaitList(Flux.fromIterable(LogSpan.names(spans, size)
                         .filter(name -> !segments.containsKey(name))
                         .toList())
                 .transform(sideBySideInOrder(
-                        name -> log.stored(name).singleOptional().onErrorComplete(Unreadable::isAboutOneObject),
+                        name -> line(name, listed.get(ObjectNames.segment(log.system(), name)))
+                                .singleOptional()
+                                .onErrorComplete(Unreadable::isAboutOneObject),
                         REQUESTS_AT_ONCE,
                         1))
                 .takeUntil(Optional::isEmpty));
-        if (read.contains(Optional.<SegmentLog>empty())) {
+        if (read.contains(Optional.<IndexLine>empty())) {
             return false;
         }
-        read.stream().map(Optional::orElseThrow).forEach(one -> segments.put(one.segment(), one));
+        read.stream()
+                .map(Optional::orElseThrow)
+                .forEach(one -> segments.put(one.log().segment(), one));
         if (segments.size() > (before == null ? 0 : before.count())) {
             awaitDone(log.index().keepRun(run, List.copyOf(segments.values())));
             forget(before);
-            added.put(run, RunLog.of(run, List.copyOf(segments.values())));
+            added.put(run, joined(run, segments));
         }
         return true;
+    }
+
+    /**
+     * Emits the line about a segment; empty if the segment was never inspected.
+     *
+     * @param object has the segment's normal name; null if there is none
+     */
+    private Mono<IndexLine> line(WalSegmentName segment, @Nullable StoredObject object) {
+        Mono<IndexLine> ofOtherForm = new StoredSegments(log.objects(), log.system())
+                .find(segment)
+                .filter(form -> !form.isEncrypted())
+                .flatMap(form -> described(segment, form.facts()))
+                .map(IndexLine::new);
+        return object == null
+                ? ofOtherForm
+                : log.objects()
+                        .exactly()
+                        .facts(object)
+                        .flatMap(facts -> described(segment, facts).map(found -> IndexLine.of(found, facts, object)))
+                        .onErrorResume(Unreadable::isAboutOneObject, why -> ofOtherForm);
+    }
+
+    private Mono<SegmentLog> described(WalSegmentName segment, Facts facts) {
+        return Mono.justOrEmpty(LogFactsField.of(facts))
+                .switchIfEmpty(Mono.defer(() -> log.index().segment(segment)))
+                .map(found -> new SegmentLog(segment, ArchivedLog.archived(segment, facts), found));
+    }
+
+    private static RunLog joined(String run, Map<WalSegmentName, IndexLine> lines) {
+        return RunLog.of(run, lines.values().stream().map(IndexLine::log).toList());
     }
 
     /** Writes the object about 256 directories again, if enough of them are new. */
@@ -140,9 +181,8 @@ public final class IndexKeeper {
                 Flux.fromIterable(counts.keySet())
                         .transform(sideBySideInOrder(
                                 run -> Mono.justOrEmpty(added.get(run))
-                                        .switchIfEmpty(log.index()
-                                                .segments(contents, run)
-                                                .map(segments -> RunLog.of(run, List.copyOf(segments.values())))),
+                                        .switchIfEmpty(
+                                                log.index().lines(contents, run).map(lines -> joined(run, lines))),
                                 REQUESTS_AT_ONCE,
                                 1)),
                 run -> runs.put(run.run(), run));

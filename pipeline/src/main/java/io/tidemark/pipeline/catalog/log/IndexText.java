@@ -14,15 +14,22 @@ import java.util.stream.Collectors;
 /** Writes and reads the objects of the index: one line of JSON for each segment, or for each directory of segments. */
 final class IndexText {
     private static final String LOG = "log";
+    private static final String METADATA = "metadata";
+    private static final String VERSION = "version";
 
     private IndexText() {}
 
-    static ByteBuffer ofSegments(List<SegmentLog> segments) {
-        return lines(segments, one -> {
+    static ByteBuffer ofSegments(List<IndexLine> segments) {
+        return lines(segments, line -> {
+            SegmentLog one = line.log();
             JsonObject json = new JsonObject();
             json.addProperty("segment", one.segment().toString());
             json.addProperty("archived", UtcTime.format(one.archived()));
             json.add(LOG, FactsJson.write(one.facts()));
+            if (line.metadata() != null) {
+                json.add(METADATA, line.metadata());
+                json.addProperty(VERSION, line.version());
+            }
             return json;
         });
     }
@@ -38,17 +45,20 @@ final class IndexText {
     }
 
     /** @throws IllegalArgumentException for anything that no version writes */
-    static List<SegmentLog> segments(ByteBuffer text) {
+    static List<IndexLine> segments(ByteBuffer text) {
         return StandardCharsets.UTF_8
                 .decode(text.duplicate())
                 .toString()
                 .lines()
                 .map(line -> read(
                         line,
-                        json -> new SegmentLog(
-                                WalSegmentName.parse(json.get("segment").getAsString()),
-                                UtcTime.parse(json.get("archived").getAsString()),
-                                FactsJson.read(json.getAsJsonObject(LOG)))))
+                        json -> new IndexLine(
+                                new SegmentLog(
+                                        WalSegmentName.parse(json.get("segment").getAsString()),
+                                        UtcTime.parse(json.get("archived").getAsString()),
+                                        FactsJson.read(json.getAsJsonObject(LOG))),
+                                json.getAsJsonObject(METADATA),
+                                json.has(VERSION) ? json.get(VERSION).getAsString() : null)))
                 .toList();
     }
 

@@ -57,6 +57,14 @@ final class LogIndex {
         return run.substring(0, GROUP_DIGITS);
     }
 
+    /** Fails with {@link AccessRefused} if this identity may not read the index. That takes one request. */
+    Mono<Void> requireAccess() {
+        return objects.exactly()
+                .facts(ObjectNames.index(root + "none"))
+                .then()
+                .onErrorComplete(Unreadable::isAboutOneObject);
+    }
+
     /** Returns the index of a timeline, which is listed only once. */
     Mono<Contents> of(TimelineId timeline) {
         return contents.computeIfAbsent(
@@ -96,12 +104,12 @@ final class LogIndex {
      * Returns the descriptions of one directory's segments, with shortened lists; empty if the index does not know the
      * directory.
      */
-    Mono<Map<WalSegmentName, SegmentLog>> segments(Contents known, String run) {
+    Mono<Map<WalSegmentName, IndexLine>> lines(Contents known, String run) {
         return Mono.justOrEmpty(known.runs().get(run))
                 .flatMap(object -> read(object.name(), IndexText::segments))
                 .map(segments -> {
-                    Map<WalSegmentName, SegmentLog> byName = new TreeMap<>();
-                    segments.forEach(segment -> byName.put(segment.segment(), segment));
+                    Map<WalSegmentName, IndexLine> byName = new TreeMap<>();
+                    segments.forEach(line -> byName.put(line.log().segment(), line));
                     return byName;
                 });
     }
@@ -109,27 +117,25 @@ final class LogIndex {
     /** Returns what was found when a segment was read; empty if it never was. */
     Mono<LogFacts> segment(WalSegmentName segment) {
         return read(one(segment), IndexText::segments)
-                .flatMap(found ->
-                        Mono.justOrEmpty(found.stream().map(SegmentLog::facts).findFirst()));
+                .flatMap(found -> Mono.justOrEmpty(
+                        found.stream().map(line -> line.log().facts()).findFirst()));
     }
 
     Mono<Void> keep(SegmentLog segment) {
         // A user who may only read gets the same answer, but the next question takes as long again.
-        return put(one(segment.segment()), IndexText.ofSegments(List.of(segment)), segment.archived())
+        return put(one(segment.segment()), IndexText.ofSegments(List.of(new IndexLine(segment))), segment.archived())
                 .onErrorComplete();
     }
 
     /** @param segments all segments of the directory, in order */
-    Mono<Void> keepRun(String run, List<SegmentLog> segments) {
+    Mono<Void> keepRun(String run, List<IndexLine> segments) {
         int most = Math.max(4, 8192 / segments.size());
-        List<SegmentLog> shortened = segments.stream()
-                .map(one -> new SegmentLog(
-                        one.segment(), one.archived(), one.facts().shortened(most)))
-                .toList();
+        List<IndexLine> shortened =
+                segments.stream().map(one -> one.shortened(most)).toList();
         return put(
                 ObjectNames.index(root + "runs/" + run + "." + segments.size()),
                 IndexText.ofSegments(shortened),
-                segments.get(segments.size() - 1).archived());
+                segments.get(segments.size() - 1).log().archived());
     }
 
     Mono<Void> keepGroup(String group, List<RunLog> runs) {

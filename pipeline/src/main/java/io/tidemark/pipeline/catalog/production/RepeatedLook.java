@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
@@ -60,6 +61,8 @@ public final class RepeatedLook {
     private long records;
     private List<Inventory> systems = List.of();
     private final Map<SystemIdentifier, WalTail> tails = new HashMap<>();
+    private final Map<SystemIdentifier, DamagedRecords> damagedRecords = new HashMap<>();
+    private Instant searchedAnew = Instant.MIN;
     private @Nullable LocalSystem lastLocal;
     private @Nullable SystemIdentifier production;
     private @Nullable Outlook last;
@@ -126,6 +129,11 @@ public final class RepeatedLook {
     private Outlook listEverything(Repository repository, @Nullable LocalSystem local, Instant now) {
         listed = Instant.MIN;
         tails.clear();
+        // The index may have learnt about segments that were too many to be asked.
+        if (now.isBefore(searchedAnew) || !now.isBefore(searchedAnew.plus(EVERYTHING))) {
+            searchedAnew = now;
+            damagedRecords.values().forEach(DamagedRecords::searchAgain);
+        }
         Map<String, Long> seen = new HashMap<>();
         AtomicLong count = new AtomicLong();
         AtomicLong digest = new AtomicLong();
@@ -225,7 +233,9 @@ public final class RepeatedLook {
     private Outlook outlook(Repository repository, @Nullable LocalSystem local, Instant now) {
         List<Inventory> all = systems(repository);
         Production found = new SystemLives(repository.objects(), all).production(local);
-        Optional<RecoveryReader> reader = found.among(all).map(RecoveryReader::new);
+        Optional<RecoveryReader> reader = found.among(all)
+                .map(system -> new RecoveryReader(
+                        system, damagedRecords.computeIfAbsent(system.system(), first -> new DamagedRecords())));
         Optional<String> doubt = found.warning()
                 .filter(any -> found.isInDoubt())
                 .or(() -> reader.map(RecoveryReader::inUse)

@@ -2,12 +2,14 @@ package io.tidemark.pipeline.catalog.production;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.SealedObjects;
+import io.tidemark.pipeline.catalog.StreamPiece;
 import io.tidemark.pipeline.catalog.StreamedSegments;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.LogSpan;
@@ -15,6 +17,7 @@ import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.StreamedWal;
 import java.util.List;
 import java.util.NavigableSet;
+import reactor.core.publisher.Flux;
 
 /**
  * The WAL at the end of a system's archive, by a few short listings that every kind of store can do.
@@ -25,14 +28,14 @@ import java.util.NavigableSet;
 record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long digest) {
     private static final int NEARLY_FULL = 16;
 
+    /** Fewer pieces are listed with one request. */
+    private static final int FEW_PIECES = 1000;
+
     /** Lists the streamed pieces, and the directories from the last one that an inventory knows. */
     static WalTail of(SealedObjects objects, Inventory system) {
-        StreamedWal streamed = new StreamedWal();
+        StreamedSegments stream = new StreamedSegments(objects, system.system());
         // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
-        long digest = await(new StreamedSegments(objects, system.system())
-                .pieces()
-                .doOnNext(streamed::add)
-                .reduce(0L, (sum, piece) -> sum + piece.hashCode()));
+        List<StreamPiece> first = awaitList(stream.pieces().take(FEW_PIECES));
         SegmentRuns archived = new SegmentRuns();
         long segments = 0;
         WalSegmentSize size = system.segmentSize();
@@ -55,7 +58,30 @@ record WalTail(SegmentRuns archived, StreamedWal streamed, long segments, long d
                 }
             }
         }
-        return new WalTail(archived, streamed, segments, digest + segments);
+        StreamedWal streamed = new StreamedWal();
+        StreamedWal older = new StreamedWal();
+        Flux<StreamPiece> pieces = first.size() < FEW_PIECES ? Flux.fromIterable(first) : stream.pieces();
+        if (first.size() == FEW_PIECES && size != null) {
+            // The store may refuse to delete pieces. Those before the end of the archive count as the inventory knows
+            // them.
+            List<WalSegmentName> ends = ends(system, archived, size);
+            older = system.streamed().before(ends, size);
+            pieces = Flux.fromIterable(ends).transform(inTurn(end -> stream.piecesFrom(end, size), 1));
+        }
+        long digest = await(pieces.doOnNext(streamed::add).reduce(0L, (sum, piece) -> sum + piece.hashCode()));
+        return new WalTail(archived, older.and(streamed), segments, digest + segments);
+    }
+
+    /** Returns the segment after the last archived one, for each timeline that may grow. It is segment 0 if none is archived. */
+    private static List<WalSegmentName> ends(Inventory system, SegmentRuns archived, WalSegmentSize size) {
+        return growing(system).stream()
+                .map(timeline -> archived.extent(timeline)
+                        .or(() -> system.normalSegments().extent(timeline))
+                        .map(LogSpan::last)
+                        .filter(last -> last.fits(size))
+                        .map(last -> last.next(size))
+                        .orElse(new WalSegmentName(timeline, 0, 0)))
+                .toList();
     }
 
     /** Returns the two newest timelines that are not abandoned: the newest one may be a trial beside production. */

@@ -10,7 +10,9 @@ import io.tidemark.pipeline.catalog.Unreadable;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
+import io.tidemark.pipeline.catalog.log.NewestUnindexed;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
@@ -21,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +37,18 @@ public final class RecoveryReader {
     private final List<Header> backups;
     private final Map<TimelineId, StoredHistory> histories;
 
+    private final DamagedRecords damagedRecords;
+    private final NewestUnindexed unindexed = new NewestUnindexed();
+    private final Map<WalSegmentSize, ArchivedLog> logs = new HashMap<>();
+
     /** Reads the history files. One that is corrupt counts as missing. */
     public RecoveryReader(Inventory system) {
+        this(system, new DamagedRecords());
+    }
+
+    /** @param damagedRecords what the caller knows of them. This reader adds what it finds */
+    public RecoveryReader(Inventory system, DamagedRecords damagedRecords) {
+        this.damagedRecords = damagedRecords;
         this.system = system;
         this.backups = system.backups().stream()
                 .filter(RootInfo.Backup::isKept)
@@ -54,6 +67,21 @@ public final class RecoveryReader {
                                 size)
                         .withAbandoned(system.marks().abandoned()),
                 backups);
+    }
+
+    /** Returns the log of the system. All who ask this reader share what has been read of its index. */
+    public ArchivedLog log(WalSegmentSize size) {
+        return logs.computeIfAbsent(size, first -> unindexed.log(system.objects(), system.system(), size));
+    }
+
+    /** Whether a search through all WAL may ask a segment that is not indexed. All searches of this reader share one limit. */
+    public boolean mayAsk(WalSegmentName segment) {
+        return unindexed.admits(segment);
+    }
+
+    /** Whether so many segments are not indexed that some were not asked for damaged records. */
+    public boolean hasSkippedSegments() {
+        return unindexed.hasRefused();
     }
 
     private RecoveryModel model() {
@@ -82,10 +110,10 @@ public final class RecoveryReader {
         return window(model, model.newest());
     }
 
-    /** Returns the period along one path. Corrupt backups and corrupt WAL count as missing. */
-    public RecoveryWindow window(RecoveryModel model, TimelinePath path) {
+    /** Returns the period along one path. Corrupt backups, corrupt WAL and segments with a damaged record count as missing. */
+    private RecoveryWindow window(RecoveryModel model, TimelinePath path) {
         WalSegmentSize size = model.timelines().size();
-        KnownDamage damage = system.damage();
+        KnownDamage damage = system.damage().blocking(withDamagedRecords(model, path));
         RecoveryModel.Reach reach = model.without(damage).reach(path).orElse(null);
         if (reach == null) {
             return nothing(model.timelines().wal(), size);
@@ -101,7 +129,7 @@ public final class RecoveryReader {
                 .filter(backup -> !wal.endsInOwnSegmentOf(backup))
                 .reduce((earlier, later) -> later)
                 .orElse(reach.leading().get(0));
-        WalTimes times = new WalTimes(system.objects(), system.system(), size);
+        WalTimes times = new WalTimes(log(size));
         List<LogSpan> way = model.timelines().along(path, base.redo(), wal.end(size));
         Instant stopped = reach.whole().get(reach.whole().size() - 1).stop().time();
         return new RecoveryWindow(
@@ -123,6 +151,16 @@ public final class RecoveryReader {
                 newestWal(model.timelines().wal()),
                 size,
                 damage.findings().size());
+    }
+
+    private List<WalSegmentName> withDamagedRecords(RecoveryModel model, TimelinePath path) {
+        List<LogSpan> way = backups.stream()
+                .filter(path::contains)
+                .map(Header::redo)
+                .min(Comparator.naturalOrder())
+                .map(first -> model.timelines().along(path, first, LogSpan.END))
+                .orElse(List.of());
+        return damagedRecords.along(log(model.timelines().size()).asking(this::mayAsk), way, system.normalSegments());
     }
 
     private RecoveryWindow nothing(SegmentRuns wal, @Nullable WalSegmentSize size) {

@@ -5,6 +5,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StreamPiece;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,6 +49,20 @@ public final class StreamedWal {
         StreamedWal both = new StreamedWal();
         all.forEach((timeline, own) -> own.forEach((start, end) -> both.add(timeline, start, end)));
         return both;
+    }
+
+    /** Returns a copy without the WAL from these segments on. Other timelines stay whole. */
+    public StreamedWal before(List<WalSegmentName> ends, WalSegmentSize size) {
+        StreamedWal older = new StreamedWal();
+        ranges.forEach((timeline, own) -> {
+            Lsn limit = ends.stream()
+                    .filter(end -> end.timeline().equals(timeline))
+                    .map(end -> end.start(size))
+                    .findFirst()
+                    .orElse(LogSpan.END);
+            own.headMap(limit).forEach((start, end) -> older.add(timeline, start, end.isAfter(limit) ? limit : end));
+        });
+        return older;
     }
 
     private void add(TimelineId timeline, Lsn start, Lsn end) {

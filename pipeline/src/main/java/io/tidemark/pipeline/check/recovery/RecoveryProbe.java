@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.log.NewestUnindexed;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
@@ -70,6 +71,12 @@ public record RecoveryProbe(
         } else {
             judge(report, checked, info, span);
         }
+        if (reader != null && reader.hasSkippedSegments()) {
+            report.add(Finding.ok(
+                    report.probe(),
+                    checked + ": of the WAL that is not in the index yet, only the newest " + NewestUnindexed.MOST
+                            + " segments were asked for damaged records; `tidemark timeline` asks all"));
+        }
         inUse.stillWritten()
                 .forEach(
                         text -> report.warn(
@@ -105,7 +112,7 @@ public record RecoveryProbe(
                     .fail(
                             FailureKind.INTEGRITY,
                             checked + ": no restore gets beyond " + at(span.until()) + ", because WAL is "
-                                    + (isCorrupt(info, missing.get(0)) ? "corrupt: " : "missing: ")
+                                    + (isCorrupt(info, span) ? "corrupt: " : "missing: ")
                                     + OlderGaps.named(info, missing.get(0))
                                     + (missing.size() > 1 ? ", and more after that" : ""),
                             "take a new backup now (tidemark backup): moments after it can be restored again. For those before it, look"
@@ -115,10 +122,11 @@ public record RecoveryProbe(
         OlderGaps.of(report.probe(), checked, info, missing).forEach(report::add);
     }
 
-    private static boolean isCorrupt(RootInfo info, WalSegmentName segment) {
+    /** A segment that is stored and still ends the window is corrupt, or has a damaged record. */
+    private static boolean isCorrupt(RootInfo info, RecoveryWindow span) {
         return info.systems().stream()
-                .anyMatch(system ->
-                        system.damage().blocks(segment) && system.segments().contains(segment));
+                .anyMatch(system -> system.system().equals(span.system())
+                        && system.segments().contains(span.missing().get(0)));
     }
 
     private Finding whole(String probe, CheckedRepository checked, RecoveryWindow span) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -12,8 +13,10 @@ import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -33,22 +36,32 @@ final class MapWatch {
     private final List<Watched> repositories = new ArrayList<>();
 
     private record Watched(String cluster, String repository, String command, Survey<RecoveryMap> survey) {
-        /** The page shows the standing too, so both get the same recovery window. Only the map knows of damaged records. */
+        /** The page shows the standing too, so both get the same recovery window. */
         private RecoveryMap current(RecoveryMap map, Standing standing) {
-            boolean knowsMore = map.damage().isEmpty()
-                    && map.ownLanes()
-                            .flatMap(lane -> lane.gaps().stream())
-                            .anyMatch(gap -> gap.cause() == RecoveryMap.Cause.DAMAGED);
             return standing.clusters().stream()
                     .filter(one -> one.name().equals(cluster))
                     .flatMap(one -> one.repositories().stream())
                     .filter(one -> one.name().equals(repository)
                             && one.rehearsals() != null
                             && one.problem() == null
-                            && !knowsMore)
+                            && !passesDamage(one.span(), map))
                     .findFirst()
                     .map(one -> map.with(one.production(), one.span(), requireNonNull(one.rehearsals())))
                     .orElse(map);
+        }
+
+        /** The map also reads segments that nobody has inspected. If it has found damage there, the page must not promise more. */
+        private static boolean passesDamage(@Nullable RecoveryWindow window, RecoveryMap map) {
+            Instant from = window == null ? null : window.from();
+            Instant until = window == null ? null : window.until();
+            return from != null
+                    && until != null
+                    && map.damage().isEmpty()
+                    && map.ownLanes()
+                            .flatMap(lane -> lane.gaps().stream())
+                            .anyMatch(gap -> gap.cause() == RecoveryMap.Cause.DAMAGED
+                                    && !from.isAfter(gap.from())
+                                    && !until.isBefore(gap.until()));
         }
 
         RepositoryMap last(Standing standing) {

@@ -263,8 +263,8 @@ public final class BackupOperation {
         markPublished(result);
         List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
         List<Expired> expiry = expire(result, books);
-        List<LockReport> locks = opened.stream()
-                .map(repository -> LockExtension.run(repository, context.clock()))
+        List<LockReport> locks = books.stream()
+                .map(one -> LockExtension.run(one.repository(), one::current, context.clock()))
                 .toList();
         books.stream()
                 .filter(one -> result.repositories().contains(one.repository().name()))

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Lists a repository once for the work that follows a backup: the expiry, and the update of the index. For one thread at a time. */
+/** Lists a repository once for the work that follows a backup: the expiry, the locks, and the update of the index. For one thread at a time. */
 final class Bookkeeping {
     /** How many directories of WAL, of 4 GiB each, one run adds to the index of a system at most. */
     private static final int MOST_INDEXED = 64;
@@ -20,6 +20,7 @@ final class Bookkeeping {
 
     private final Repository repository;
     private @Nullable RootInfo info;
+    private boolean isChanged;
 
     Bookkeeping(Repository repository) {
         this.repository = repository;
@@ -29,11 +30,22 @@ final class Bookkeeping {
         return repository;
     }
 
-    RootInfo info() {
+    private RootInfo info() {
         if (info == null) {
             info = RootInfo.withPacks(repository);
         }
         return info;
+    }
+
+    /** Returns the listing for a caller that changes the repository. */
+    RootInfo infoToChange() {
+        isChanged = true;
+        return info();
+    }
+
+    /** Returns the listing, or a new one if the repository was changed since. */
+    RootInfo current() {
+        return isChanged ? RootInfo.withPacks(repository) : info();
     }
 
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */

@@ -61,7 +61,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
         Repository repository = books.repository();
         ExpiryReport report = Expiry.run(
                 repository,
-                books::info,
+                books::infoToChange,
                 LocalSystem.in(cluster.dataDirectory()),
                 policy(repository.name()),
                 writer(context),

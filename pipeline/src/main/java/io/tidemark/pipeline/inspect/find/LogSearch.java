@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitFirst;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -16,11 +15,11 @@ import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.catalog.recovery.WalTimes;
 import io.tidemark.pipeline.catalog.rows.RowSearch;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
@@ -98,11 +97,10 @@ public final class LogSearch {
     }
 
     /** Does the same for a caller that has listed all WAL, which spares the requests for the ends of timelines and for expired segments. */
-    static LogSearch ofListed(Inventory system, Timelines timelines) {
+    static LogSearch ofListed(ArchivedLog all, Inventory system, Timelines timelines) {
         SegmentRuns archived = system.segments().copy();
         archived.leaveOut(timelines.size());
-        ArchivedLog log = new ArchivedLog(system.objects(), system.system(), timelines.size())
-                .ofListed(timelines.wal()::contains);
+        ArchivedLog log = all.ofListed(timelines.wal()::contains);
         List<LogSpan> spans = log.spans(
                 archived.timelines().stream()
                         .flatMap(timeline -> archived.extent(timeline).stream())
@@ -118,6 +116,11 @@ public final class LogSearch {
     /** Returns the same search without segments that have not been inspected yet. It answers sooner, since it need not read them. */
     LogSearch ofInspected() {
         return new LogSearch(log.ofInspected(), inventory, paths);
+    }
+
+    /** Returns the same search with a limit for the segments that are not indexed; see {@link ArchivedLog#asking}. */
+    LogSearch asking(Predicate<WalSegmentName> unindexed) {
+        return new LogSearch(log.asking(unindexed), inventory, paths);
     }
 
     /** Returns whether the search of {@link #ofInspected} has skipped segments. */
@@ -151,9 +154,7 @@ public final class LogSearch {
 
     /** Returns when the last transaction on the newest timeline was committed; empty if there is none. */
     Optional<Instant> lastCommit() {
-        return awaitOptional(log.backwards(newest(), facts -> hasCommit(facts, Instant.MAX))
-                .transform(inTurn(found -> Commits.latest(log, found), 1))
-                .next());
+        return new WalTimes(log).lastCommit(newest());
     }
 
     /** Returns the commits that are next to a time, ordered by time: at most {@code most} before and {@code most} after it. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param from the earliest moment from which WAL is complete up to {@code until}; null if there is no usable backup
  * @param until the latest moment; null if there is no usable backup
  * @param lastCommit the last commit in the archive, even if no restore can reach it; null if there is none
- * @param restorePoints the newest restore points, ordered by time. Segments that have not been inspected are not searched.
+ * @param restorePoints the newest restore points, ordered by time. Segments that have not been inspected are not searched, and
+ *     of those that are not indexed only the newest.
  * @param timelines if a restore would ask which timeline is meant, {@code from} and {@code until} are null, and each of these
  *     has its own period
  * @param problem why part of this could not be found out; empty if there was no problem
@@ -45,12 +46,15 @@ public record Recoverable(
             TimelinesInUse inUse = reader.inUse();
             RecoveryWindow window = inUse.isUndecided() ? null : reader.window();
             Optional<LogSearch> search = Optional.ofNullable(system.segmentSize())
-                    .map(size -> LogSearch.ofListed(system, reader.model(size).timelines()));
+                    .map(size -> LogSearch.ofListed(
+                            reader.log(size), system, reader.model(size).timelines()));
             return new Recoverable(
                     window == null ? null : window.from(),
                     window == null ? null : window.until(),
                     search.flatMap(LogSearch::lastCommit).orElse(null),
-                    search.map(all -> all.ofInspected().restorePoints(null, TimeWindow.ALL, MOST_POINTS))
+                    search.map(all -> all.ofInspected()
+                                    .asking(reader::mayAsk)
+                                    .restorePoints(null, TimeWindow.ALL, MOST_POINTS))
                             .orElse(List.of()),
                     inUse,
                     "",

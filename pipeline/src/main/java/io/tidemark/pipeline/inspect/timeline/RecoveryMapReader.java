@@ -10,6 +10,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
@@ -68,15 +69,16 @@ public final class RecoveryMapReader {
                 .sorted(Comparator.comparing(one -> production.is(one.system())))
                 .toList()) {
             WalSegmentSize size = system.segmentSize();
-            RecoveryReader reader = new RecoveryReader(system);
-            SystemReader wal = size == null ? null : new SystemReader(reader, system, size, doubts);
+            DamagedRecords damagedRecords = new DamagedRecords();
+            RecoveryReader reader = new RecoveryReader(system, damagedRecords);
+            SystemReader wal = size == null ? null : new SystemReader(reader, damagedRecords, system, size, doubts);
             List<Lane> own = KeyRotations.into(wal == null ? withoutWal(system, doubts) : wal.lanes(searched), keys);
             lanes.addAll(Drops.into(own, repository, system, searched, doubts));
             abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
                 reader.inUse().parallel().forEach(one -> doubts.add("which timeline is production: " + one));
                 if (production.is(system.system())) {
-                    window = wal == null ? reader.window() : wal.window();
+                    window = reader.window();
                 }
             } catch (IntegrityFailed | RefusedForSafety shown) {
                 // The lanes already show a missing history file or backup.

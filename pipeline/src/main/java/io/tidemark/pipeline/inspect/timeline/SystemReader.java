@@ -15,9 +15,9 @@ import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
@@ -58,8 +58,7 @@ final class SystemReader {
     private final List<Header> backups;
     private final SegmentRuns wal;
     private final Timelines timelines;
-    private final RecoveryReader reader;
-    private final RecoveryModel stored;
+    private final DamagedRecords damagedRecords;
     private final RecoveryModel model;
 
     /** The segments with restore points or damage. */
@@ -78,15 +77,22 @@ final class SystemReader {
             @Nullable Instant until,
             @Nullable Instant commit) {}
 
-    /** @param doubts is given a message for each thing that cannot be found out */
-    SystemReader(RecoveryReader reader, Inventory system, WalSegmentSize size, List<String> doubts) {
+    /**
+     * @param damagedRecords those of the reader. {@link #lanes} adds what it finds, because it also reads segments that nobody has inspected
+     * @param doubts is given a message for each thing that cannot be found out
+     */
+    SystemReader(
+            RecoveryReader reader,
+            DamagedRecords damagedRecords,
+            Inventory system,
+            WalSegmentSize size,
+            List<String> doubts) {
         this.system = system;
         this.size = size;
         this.doubts = doubts;
         this.log = new ArchivedLog(system.objects(), system.system(), size);
-        this.reader = reader;
-        this.stored = reader.model(size);
-        this.model = stored.without(system.damage());
+        this.damagedRecords = damagedRecords;
+        this.model = reader.model(size).without(system.damage());
         this.backups = model.backups();
         this.timelines = model.timelines();
         this.wal = timelines.wal();
@@ -94,11 +100,6 @@ final class SystemReader {
                 .filter(timeline -> timelines.known(timeline).isEmpty())
                 .forEach(timeline -> doubts.add(
                         "where timeline " + timeline + " comes from is not known: its history file cannot be read"));
-    }
-
-    /** Returns the recovery window. After {@link #lanes}, it also ends at the damaged records that were found. */
-    RecoveryWindow window() {
-        return reader.window(model, stored.newest());
     }
 
     /** @param searched how many of the newest segments are searched for restore points and damage */
@@ -110,7 +111,10 @@ final class SystemReader {
         backups.forEach(backup -> shown.add(backup.timeline()));
         search(searched);
         // Replay ends at a damaged record.
-        found.stream().filter(SystemReader::isDamaged).forEach(segment -> wal.remove(segment.segment()));
+        found.stream().filter(SystemReader::isDamaged).map(SegmentLog::segment).forEach(segment -> {
+            wal.remove(segment);
+            damagedRecords.add(segment);
+        });
         for (TimelineId timeline : shown) {
             parent(timeline)
                     .flatMap(left -> begin(timeline).flatMap(new ForkReader(log, timelines, timeline, left)::fork))

@@ -20,6 +20,7 @@ import io.tidemark.sinks.StoredObject;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -39,12 +40,17 @@ public final class LockExtension {
      * errors of the store end the run.
      */
     public static LockReport run(Repository repository, Clock clock) {
+        return run(repository, () -> RootInfo.withPacks(repository), clock);
+    }
+
+    /** @param listed returns {@link RootInfo#withPacks}. Nothing may have expired since that listing, or it would be locked again */
+    public static LockReport run(Repository repository, Supplier<RootInfo> listed, Clock clock) {
         if (repository.store().capabilities().retention().isZero()) {
             return new LockReport(repository.name(), 0, List.of(), 0);
         }
         Locks locks = new Locks(repository.store(), clock.instant());
         long locked = await(locks.each(Flux.just(ObjectNames.MARKER).concatWith(names(repository, ObjectNames.KEYS))));
-        for (Inventory system : RootInfo.withPacks(repository).systems()) {
+        for (Inventory system : listed.get().systems()) {
             List<Backup> kept = system.backups().stream().filter(Backup::isKept).toList();
             if (!kept.isEmpty()) {
                 locked += await(locks.each(Flux.concat(

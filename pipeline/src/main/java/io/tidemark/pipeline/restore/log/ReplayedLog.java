@@ -9,6 +9,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.ListedMetadata;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -63,6 +64,11 @@ public final class ReplayedLog {
     /** The part of this WAL that is in the repository. */
     public StoredSegments stored() {
         return stored;
+    }
+
+    /** Returns the same part for a caller that needs the metadata of every segment. The index answers where it can. */
+    public StoredSegments indexed() {
+        return stored.with(new ListedMetadata(archived.objects(), stored.system()));
     }
 
     /** A segment and the facts about it. */

@@ -53,8 +53,8 @@ public final class ReplayedSettings {
     /** How many segments are read completely: 1 GiB of WAL, if segments have their usual size. */
     private static final int MOST_READ = 64;
     /**
-     * How many segments are asked for their facts: 128 GiB of WAL, if segments have their usual size. Each takes two short
-     * requests, and the user waits for the plan.
+     * How many segments are asked for their facts: 128 GiB of WAL, if segments have their usual size. Each that is not indexed takes two
+     * short requests, and the user waits for the plan.
      */
     private static final long MOST_ASKED = 8192;
 
@@ -70,7 +70,7 @@ public final class ReplayedSettings {
     public ReplayedSettings(Draft draft) {
         this.draft = draft;
         this.size = draft.segmentSize();
-        this.stored = draft.log().stored();
+        this.stored = draft.log().indexed();
     }
 
     /**

@@ -67,7 +67,7 @@ final class LaterKeySearch {
     private ReplayedKeys since(Lsn from) {
         ReplayedKeys found = draft.wal().through() == null
                 ? ReplayedKeys.NONE
-                : await(new KeysOfReplay(stored, size, unarchived)
+                : await(new KeysOfReplay(draft.log().indexed(), size, unarchived)
                         .between(draft.path().history(), from, end()));
         return found.orEncrypted(unarchived.firstEncrypted());
     }

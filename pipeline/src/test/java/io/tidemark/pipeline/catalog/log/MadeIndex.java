@@ -67,7 +67,7 @@ public final class MadeIndex {
                 segments.add(new SegmentLog(name(number), time(number), facts(number)));
             }
             String directory = name(256 * run).run();
-            done(index.keepRun(directory, segments));
+            done(index.keepRun(directory, segments.stream().map(IndexLine::new).toList()));
             group.add(RunLog.of(directory, segments));
             if (run % 256 == 255 || run == runs - 1) {
                 done(index.keepGroup(LogIndex.group(directory), group));
@@ -158,7 +158,9 @@ public final class MadeIndex {
                     List<SegmentLog> segments = run.names(SIZE, LogSpan.Order.OLDEST_FIRST)
                             .map(logs)
                             .toList();
-                    done(index.keepRun(run.first().run(), segments));
+                    done(index.keepRun(
+                            run.first().run(),
+                            segments.stream().map(IndexLine::new).toList()));
                     groups.computeIfAbsent(LogIndex.group(run.first().run()), any -> new ArrayList<>())
                             .add(RunLog.of(run.first().run(), segments));
                 });

@@ -2,9 +2,13 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.IndexKeeper;
+import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
@@ -12,7 +16,11 @@ import io.tidemark.pipeline.restore.Backups;
 import io.tidemark.pipeline.restore.TestBackup;
 import io.tidemark.pipeline.restore.TestRepository;
 import io.tidemark.pipeline.restore.Wal;
+import io.tidemark.pipeline.wal.log.ChangedFiles;
+import io.tidemark.pipeline.wal.log.LogFacts;
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -139,5 +147,93 @@ final class RecoveryReaderTest {
     void emptyRepository_hasNoSpan() {
         assertThat(new RepeatedLook().at(repository.opened(), null, LATER).window())
                 .isNull();
+    }
+
+    private void withDamagedRecord(long number) {
+        WalSegmentName segment = Wal.segment(1, number);
+        LogFacts found = new LogFacts(
+                1,
+                null,
+                null,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(segment.start(Wal.SIZE).plus(4096)),
+                Set.of(),
+                ChangedFiles.NONE);
+        repository.put(
+                ObjectNames.segment(Backups.SYSTEM, segment),
+                new byte[] {1, 2, 3},
+                facts -> LogFactsField.into(facts, found),
+                LATER);
+    }
+
+    private void index() {
+        new IndexKeeper(new ArchivedLog(repository.source().objects(), Backups.SYSTEM, Wal.SIZE))
+                .update(
+                        new Inventory(repository.source().objects(), Backups.SYSTEM)
+                                .normalSegments()
+                                .spans(Wal.SIZE),
+                        8);
+    }
+
+    @Test
+    void damagedRecordAfterTheLastBackup_endsTheWindow_alsoInTheLastSegment() {
+        backups();
+        repository.wal(1, 3, 7);
+        withDamagedRecord(8);
+        assertThat(span().missing()).containsExactly(Wal.segment(1, 8));
+
+        repository.wal(1, 9, 10);
+        assertThat(span().missing()).containsExactly(Wal.segment(1, 8));
+    }
+
+    @Test
+    void damagedRecordBetweenTwoBackups_leavesTheTimeFromTheSecondOneOn() {
+        backups();
+        repository.wal(1, 3, 4).wal(1, 6, 7);
+        withDamagedRecord(5);
+
+        assertThat(span().from()).isEqualTo(SECOND);
+        assertThat(span().gaps()).isZero();
+    }
+
+    @Test
+    void oldDamagedRecord_isFoundByTheIndex_whichAloneDoesNotEndTheWindow() {
+        backups();
+        repository.wal(1, 3, 7).wal(1, 9, 300);
+        withDamagedRecord(8);
+        index();
+        assertThat(span().missing()).containsExactly(Wal.segment(1, 8));
+
+        repository
+                .store()
+                .uproot(ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, 8)).value());
+        repository.wal(1, 8, 8);
+        assertThat(span().missing()).isEmpty();
+    }
+
+    @Test
+    void daemon_findsANewDamagedRecord_andDoesNotForgetIt() {
+        backups();
+        repository.wal(1, 3, 7);
+        RepeatedLook look = new RepeatedLook();
+        assertThat(look.at(repository.opened(), null, LATER).window().gaps()).isZero();
+
+        withDamagedRecord(8);
+        assertThat(look.at(repository.opened(), null, LATER.plusSeconds(30)).window())
+                .isEqualTo(span());
+
+        repository.wal(1, 9, 300);
+        assertThat(look.at(repository.opened(), null, LATER.plusSeconds(86_400))
+                        .window()
+                        .missing())
+                .containsExactly(Wal.segment(1, 8));
     }
 }
