@@ -1,5 +1,7 @@
 package io.tidemark.it.repository;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -8,6 +10,7 @@ import io.tidemark.pipeline.catalog.BackupLabel;
 import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.Node;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.ParameterChanges;
 import io.tidemark.pipeline.catalog.SealedBody;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
@@ -25,6 +28,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Pack;
 import io.tidemark.pipeline.catalog.manifest.ManifestLineWriter;
 import io.tidemark.pipeline.catalog.manifest.ManifestWriter;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
+import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
@@ -49,11 +53,11 @@ final class AgedRepository {
     static final int SEGMENTS = 500_000;
     static final TimelineId LAST_TIMELINE = TimelineId.of(18);
 
-    private static final int SEGMENTS_A_DAY = 1250;
+    static final int SEGMENTS_A_DAY = 1250;
     private static final int SEGMENTS_A_TIMELINE = 25_000;
 
-    /** A reader of metadata fetches the last block of an object, which has so many bytes on average. */
-    private static final int SEGMENT_BYTES = 36 << 10;
+    /** A reader of metadata fetches the last block of an object, which has 36 KiB on average. As in real segments, it is not the first block. */
+    private static final int SEGMENT_BYTES = (64 + 36) << 10;
 
     private final CountingStore store;
     private final SealedObjects objects;
@@ -62,6 +66,7 @@ final class AgedRepository {
     private final List<ManifestLine> files = new ArrayList<>();
     private final List<Pack> packs = new ArrayList<>();
     private BackupLabel parent;
+    private Instant lastDay;
 
     /** @param objects writes into the memory of the store */
     AgedRepository(CountingStore store, SealedObjects objects, Instant end) {
@@ -79,6 +84,10 @@ final class AgedRepository {
 
     /** The two systems before production have one timeline each. */
     void write(SystemIdentifier production) {
+        ObjectName sample = ObjectNames.segment(production, name(TimelineId.FIRST, 1));
+        segment(sample);
+        store.promisedBytes = store.made.content(sample.value()).length;
+        store.made.uproot(sample.value());
         for (int part = 0; part < SEGMENTS / SEGMENTS_A_TIMELINE; part++) {
             SystemIdentifier system = part < 2 ? new SystemIdentifier(7_000_000_000_000_000_000L + part) : production;
             TimelineId timeline = TimelineId.of(Math.max(1, part - 1));
@@ -110,6 +119,14 @@ final class AgedRepository {
         }
     }
 
+    /** Adds a day's WAL, which the index does not know. */
+    void addDay(SystemIdentifier production, LogSpan day) {
+        lastDay = Instant.now();
+        day.names(SIZE, LogSpan.Order.OLDEST_FIRST)
+                .forEach(segment -> store.promised.add(
+                        ObjectNames.segment(production, segment).value()));
+    }
+
     static String history(TimelineId timeline) {
         StringBuilder text = new StringBuilder();
         for (int left = 1; left < timeline.number(); left++) {
@@ -130,7 +147,7 @@ final class AgedRepository {
     }
 
     private Instant time(long number) {
-        return end.minusSeconds((SEGMENTS - number) * 86_400 / SEGMENTS_A_DAY);
+        return number > SEGMENTS ? lastDay : end.minusSeconds((SEGMENTS - number) * 86_400 / SEGMENTS_A_DAY);
     }
 
     private SegmentLog log(WalSegmentName segment) {
@@ -163,7 +180,17 @@ final class AgedRepository {
                 Facts.WAL,
                 noise(SEGMENT_BYTES),
                 log.archived(),
-                facts -> LogFactsField.into(facts.with("segmentSize", SIZE.bytes()), log.facts()));
+                facts -> padded(LogFactsField.into(
+                        facts.with("segmentSize", SIZE.bytes())
+                                .with("state", "plain")
+                                .with(ParameterChanges.FACT, new JsonObject())
+                                .with(KeyChanges.FACT, new JsonArray()),
+                        log.facts())));
+    }
+
+    /** Gives all segments one length, so that a listing can show it before they are made. */
+    private static Facts padded(Facts facts) {
+        return facts.with("padding", " ".repeat(1024 - facts.toJson().length()));
     }
 
     private void backup(ClusterFacts cluster, TimelineId timeline, int number) {

@@ -2,12 +2,17 @@ package io.tidemark.it.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.InProcessCommand;
+import io.tidemark.pipeline.catalog.ObjectNames;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.ArchiverIndex;
+import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
@@ -22,16 +27,22 @@ import io.tidemark.sinks.local.LocalDirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +52,7 @@ import reactor.core.publisher.Mono;
 /** Counts what commands ask of an {@link AgedRepository}. A real server goes on where the generated WAL ends. docs/sizing.md has the counts. */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class AgedRepositoryTest implements Stores {
     private final TestEnvironment environment;
     private final Cluster cluster;
@@ -49,6 +61,8 @@ final class AgedRepositoryTest implements Stores {
     private CommandContext context;
     private Repository repository;
     private SystemIdentifier production;
+    private PostgresServer server;
+    private AgedRepository aged;
 
     AgedRepositoryTest(TestEnvironment environment) {
         this.environment = environment;
@@ -58,22 +72,9 @@ final class AgedRepositoryTest implements Stores {
     @BeforeAll
     void age(@TempDir Path memory) throws IOException {
         cluster.initRepositories();
-        PostgresServer server = cluster.newServer(Map.of(), "--wal-segsize=16");
+        server = cluster.newServer(Map.of(), "--wal-segsize=16");
         Path data = server.dataDirectory();
-        Programs.Outcome reset = cluster.programs()
-                .run(
-                        List.of(
-                                environment
-                                        .wholePostgres(cluster.major())
-                                        .resolve("bin/pg_resetwal")
-                                        .toString(),
-                                "-l",
-                                AgedRepository.name(AgedRepository.LAST_TIMELINE, AgedRepository.SEGMENTS)
-                                        .toString(),
-                                data.toString()),
-                        data,
-                        Duration.ofMinutes(1));
-        assertThat(reset.exit()).as(reset.said()).isZero();
+        continueAt(AgedRepository.name(AgedRepository.LAST_TIMELINE, AgedRepository.SEGMENTS));
         Files.writeString(
                 data.resolve("pg_wal/" + AgedRepository.LAST_TIMELINE + ".history"),
                 AgedRepository.history(AgedRepository.LAST_TIMELINE));
@@ -97,19 +98,29 @@ final class AgedRepositoryTest implements Stores {
                 System.out,
                 this);
         repository = open();
-        new AgedRepository(
-                        store,
-                        new SealedObjects(
-                                store.made, repository.marker().cluster(), repository.keyring(), context.cpu()),
-                        Instant.now().truncatedTo(ChronoUnit.SECONDS))
-                .write(production);
+        aged = new AgedRepository(
+                store,
+                new SealedObjects(store.made, repository.marker().cluster(), repository.keyring(), context.cpu()),
+                Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        aged.write(production);
         // Each run has a limited time for the index, so a slow machine needs several.
         List<String> before;
         do {
             before = index();
-            run("expire").succeeded();
+            run("expire", "--set", "cluster.prod.retention.window=500d").succeeded();
         } while (!index().equals(before));
         run("backup", "--full").succeeded();
+    }
+
+    private void continueAt(WalSegmentName segment) throws IOException {
+        Path data = server.dataDirectory();
+        Path program = environment.wholePostgres(cluster.major()).resolve("bin/pg_resetwal");
+        Programs.Outcome reset = cluster.programs()
+                .run(
+                        List.of(program.toString(), "-l", segment.toString(), data.toString()),
+                        data,
+                        Duration.ofMinutes(1));
+        assertThat(reset.exit()).as(reset.said()).isZero();
     }
 
     private List<String> index() {
@@ -167,6 +178,71 @@ final class AgedRepositoryTest implements Stores {
         assertThat(segments - store.promised.size()).isBetween(1250, 2600);
     }
 
+    /** Only a segment itself can say what the index does not know, and that takes two requests. Plan and index need it of every segment. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void dayOfWalAfterTheLastBackup_isCheap_onceTheArchiverHasIndexedIt() throws IOException, SQLException {
+        String[] plan = {
+            "restore", "--dry-run", "--to", cluster.directory().resolve("copy").toString()
+        };
+        SoftAssertions all = new SoftAssertions();
+        LogSpan day = passDay();
+        System.out.println("aged repository, with a day that is not indexed:");
+        all.check(() -> assertThat(cheap("info", "--json")).doesNotContain("Problem"));
+        all.check(() -> assertThat(cheap("check", "--dry-run", "--verbose")).contains("can restore any moment"));
+        all.check(() -> asking(AgedRepository.SEGMENTS_A_DAY, plan));
+
+        ArchiverIndex index = new ArchiverIndex(production, AgedRepository.SIZE);
+        day.names(AgedRepository.SIZE, LogSpan.Order.OLDEST_FIRST)
+                .filter(index::isDueAfter)
+                .forEach(segment -> index.update(repository.objects(), segment));
+        System.out.println("aged repository, the archiver's index of that day: " + store.taken());
+        all.check(() -> cheap("info", "--json"));
+
+        all.check(() -> assertThat(cheap(plan)).contains("system " + production));
+        all.check(() -> cheap(nightly("397d")));
+
+        passDay();
+        System.out.println("aged repository, with another day that is not indexed:");
+        all.check(() -> asking(AgedRepository.SEGMENTS_A_DAY, nightly("396d")));
+        all.assertAll();
+    }
+
+    private static String[] nightly(String window) {
+        return new String[] {
+            "backup", "--set", "cluster.prod.retention.window=" + window, "--set", "cluster.prod.retention.grace=0s"
+        };
+    }
+
+    /** Generates a day's WAL after the server's last segment, and lets the server go on after it. */
+    private LogSpan passDay() throws IOException, SQLException {
+        server.stop();
+        WalSegmentSize size = AgedRepository.SIZE;
+        WalSegmentName first = store.archivedByServer(ObjectNames.walPrefix(production))
+                .mapNotNull(ObjectNames::archivedSegment)
+                .blockLast()
+                .next(size);
+        WalSegmentName next = WalSegmentName.of(
+                first.timeline(), first.start(size).plus((long) AgedRepository.SEGMENTS_A_DAY * size.bytes()), size);
+        LogSpan day = new LogSpan(first, next.previous(size));
+        aged.addDay(production, day);
+        continueAt(next);
+        server.start();
+        // The server has another port now.
+        settings.replaceAll(one -> one.startsWith("cluster.prod.connection=")
+                ? "cluster.prod.connection=" + cluster.connection(server)
+                : one);
+        try (Connection session = server.connect()) {
+            Cluster.text(session, "SELECT txid_current()");
+            Cluster.text(session, "SELECT pg_switch_wal()");
+        }
+        Path archived = cluster.repository("local")
+                .resolve("prod")
+                .resolve(ObjectNames.segment(production, next).value());
+        Cluster.await(server, () -> Files.exists(archived), "the segment after the day is archived");
+        return day;
+    }
+
     /** The daemon looks into a bucket every five minutes, and into a directory twice a minute. */
     @ParameterizedTest
     @CsvSource({"300, 10000", "30, 14000"})
@@ -200,12 +276,17 @@ final class AgedRepositoryTest implements Stores {
     }
 
     private String cheap(String... words) {
+        return asking(0, words);
+    }
+
+    /** @param segments how many segments the command may ask for their metadata, on top of its limit */
+    private String asking(int segments, String... words) {
         store.taken();
         InProcessCommand.Answer answer = run(words);
         CountingStore.Cost cost = store.taken();
         System.out.println("aged repository, " + words[0] + ": " + cost);
-        assertThat(cost.requests()).as("%s", cost).isLessThanOrEqualTo(1500);
-        assertThat(cost.bytes()).as("%s", cost).isLessThanOrEqualTo(20_000_000);
+        assertThat(cost.requests()).as("%s", cost).isLessThanOrEqualTo(1500 + 2L * segments);
+        assertThat(cost.bytes()).as("%s", cost).isLessThanOrEqualTo(20_000_000 + 38_000L * segments);
         return answer.succeeded().said();
     }
 

@@ -10,7 +10,9 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -30,9 +32,17 @@ import reactor.core.scheduler.Schedulers;
 final class CountingStore extends ForwardingStore {
     private static final int PAGE = 1000;
 
+    /** So many promised objects stay in memory. Older ones are made again when somebody reads them. */
+    private static final int MOST_KEPT = 1024;
+
     final MemoryStore made = new MemoryStore();
     final NavigableSet<String> promised = new ConcurrentSkipListSet<>();
     Consumer<ObjectName> maker = name -> {};
+
+    /** The length that every promised object has when it is made. */
+    volatile long promisedBytes;
+
+    private final Deque<String> kept = new ArrayDeque<>();
 
     private final Map<String, Long> requests = new ConcurrentSkipListMap<>();
     private final AtomicLong bytes = new AtomicLong();
@@ -42,6 +52,11 @@ final class CountingStore extends ForwardingStore {
 
     CountingStore(ObjectStore directory) {
         super(directory);
+    }
+
+    /** Returns the names in the directory, without the generated objects. This is not counted. */
+    Flux<ObjectName> archivedByServer(String prefix) {
+        return store().list(prefix).map(StoredObject::name);
     }
 
     /** Returns the cost since the last call. */
@@ -64,12 +79,20 @@ final class CountingStore extends ForwardingStore {
                     if (promised.contains(name.value())
                             && made.stat(name).blockOptional().isEmpty()) {
                         maker.accept(name);
+                        keep(name.value());
                     }
                 })
                 .subscribeOn(Schedulers.boundedElastic())
                 .then(made.stat(name))
                 .<ObjectStore>map(there -> made)
                 .defaultIfEmpty(store());
+    }
+
+    private synchronized void keep(String name) {
+        kept.add(name);
+        if (kept.size() > MOST_KEPT) {
+            made.uproot(kept.remove());
+        }
     }
 
     /** A bucket sends ahead, so the whole object counts even if its reader stops early. */
@@ -110,7 +133,7 @@ final class CountingStore extends ForwardingStore {
         Flux<StoredObject> generated = Flux.fromIterable(
                         after.compareTo(prefix) < 0 ? promised.tailSet(prefix, true) : promised.tailSet(after, false))
                 .takeWhile(name -> name.startsWith(prefix))
-                .map(name -> new StoredObject(ObjectName.of(name), 1 << 20, Instant.EPOCH));
+                .map(name -> new StoredObject(ObjectName.of(name), promisedBytes, Instant.EPOCH));
         return store().list(prefix, after)
                 .concatWith(made.list(prefix, after)
                         .filter(object -> !promised.contains(object.name().value())))
