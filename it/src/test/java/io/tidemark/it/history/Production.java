@@ -136,10 +136,17 @@ final class Production implements AutoCloseable {
         }
     }
 
-    void startDaemon() throws IOException {
+    /** Replaces the daemon by one that serves its page and its metrics on this port. */
+    void restartDaemon(int port) throws IOException {
+        cluster.killDaemons();
+        Cluster.await(server, () -> cluster.killDaemons() == 0, "the daemon has ended");
+        startDaemon("--set=daemon.metrics=127.0.0.1:" + port);
+    }
+
+    void startDaemon(String... options) throws IOException {
         Path socket = cluster.directory().resolve("state/daemon.socket");
         Files.deleteIfExists(socket);
-        Programs.Running daemon = cluster.start("daemon");
+        Programs.Running daemon = cluster.start("daemon", options);
         Cluster.await(server, () -> Files.exists(socket) || !daemon.process().isAlive(), "the daemon listens");
         if (!daemon.process().isAlive()) {
             throw new AssertionError(

@@ -5,21 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The rule that all commands agree on production, its recovery window and the verdict. All WAL must be archived before it is checked. */
+/** The rule that all commands, the page and the metrics agree on production, its recovery window and the verdict. All WAL must be archived before it is checked. */
 final class Verdicts {
     private static final String TIME = "([0-9-]{10})[ T]([0-9:]{8})";
     private static final Pattern WINDOW =
             Pattern.compile("\"first\".* can restore any moment from " + TIME + ".*? to " + TIME);
+
+    private static final DateTimeFormatter ON_THE_PAGE =
+            DateTimeFormatter.ofPattern("d MMMM yyyy, HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
     private Verdicts() {}
 
@@ -56,6 +63,27 @@ final class Verdicts {
         assertThat(time(shown, 3))
                 .as("the end in check")
                 .isEqualTo(window.until().truncatedTo(ChronoUnit.SECONDS));
+        if (history.production().layout().daemon()) {
+            requireWindow(DaemonView.of(history.production()), window);
+        }
+    }
+
+    private static void requireWindow(DaemonView daemon, Promises.Window window) {
+        assertThat(daemon.time("recoverable_from"))
+                .as("the start in the metrics")
+                .contains(window.from().truncatedTo(ChronoUnit.MILLIS));
+        assertThat(daemon.time("recoverable_until"))
+                .as("the end in the metrics")
+                .contains(window.until().truncatedTo(ChronoUnit.MILLIS));
+        assertThat(daemon.metric("wal_gaps")).as("gaps in the metrics").contains(0.0);
+        assertThat(daemon.metric("production_uncertain"))
+                .as("doubt in the metrics")
+                .contains(0.0);
+        assertThat(daemon.page())
+                .contains("Every moment from <strong>"
+                        + ON_THE_PAGE.format(RecoveryWindow.firstSecond(window.from(), window.until()))
+                        + "</strong> to <strong>" + ON_THE_PAGE.format(window.until()) + "</strong>")
+                .doesNotContain("Warning: ");
     }
 
     /** The latest state cannot be restored. Every command must give the same reason, and no backup may expire. */
@@ -64,6 +92,14 @@ final class Verdicts {
         assertThat(info).contains(reason);
         assertThat(info.lines().findFirst().orElseThrow()).doesNotContain("OK");
         assertThat(check(history)).containsPattern("WARN.*" + reason);
+        if (history.production().layout().daemon()) {
+            DaemonView daemon = DaemonView.of(history.production());
+            assertThat(daemon.page()).containsPattern("Warning: [^<]*" + reason);
+            assertThat(daemon.metric("production_uncertain").orElse(0.0) == 1
+                            || daemon.metric("backups").orElseThrow() == 0)
+                    .as("the metrics show doubt, or no backup: %s", daemon.metrics())
+                    .isTrue();
+        }
         String nowhere = history.production()
                 .cluster()
                 .newDirectory(history.production().newName("s"))
