@@ -4,6 +4,7 @@
  * <p>{@link io.tidemark.pipeline.catalog.damage.DamageRecords} reads and writes one record for each finding about an object.
  * {@link io.tidemark.pipeline.catalog.damage.DamageRecorder} writes them for whatever command meets damage. {@link
  * io.tidemark.pipeline.catalog.damage.KnownDamage} says which backups and which WAL they concern.
+ * {@link io.tidemark.pipeline.catalog.damage.BadRecordSearch} finds the damaged WAL records that archiving has noticed.
  */
 @NullMarked
 package io.tidemark.pipeline.catalog.damage;

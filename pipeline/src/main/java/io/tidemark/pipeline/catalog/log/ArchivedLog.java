@@ -169,6 +169,11 @@ public final class ArchivedLog {
         return objects;
     }
 
+    /** Returns the segments for a caller that needs the metadata of many in a row; see {@link ListedMetadata}. */
+    public StoredSegments indexedSegments() {
+        return segments.with(new ListedMetadata(objects, system));
+    }
+
     LogIndex index() {
         return index;
     }

@@ -19,7 +19,7 @@ import reactor.core.publisher.Flux;
  */
 public record ArchiverIndex(SystemIdentifier system, WalSegmentSize size) {
     /** The index is updated after so many segments. */
-    static final int EVERY = 64;
+    public static final int EVERY = 64;
 
     /** Whether the index is to be updated when this segment is stored. The name decides, so that no process has to count. */
     public boolean isDueAfter(WalSegmentName segment) {

@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  *
  * <p>In metadata from the index, the lists of the log may be shortened. Those of damaged records and of tablespaces are complete.
  */
-public final class ListedMetadata implements StoredSegments.Shortcut {
+final class ListedMetadata implements StoredSegments.Shortcut {
     /** Segments are asked in order, so only the last directories are needed again. */
     private static final int MOST_DIRECTORIES = 8;
 
@@ -34,7 +34,7 @@ public final class ListedMetadata implements StoredSegments.Shortcut {
 
     private record Directory(Map<ObjectName, StoredObject> listed, Map<WalSegmentName, IndexLine> lines) {}
 
-    public ListedMetadata(SealedObjects objects, SystemIdentifier system) {
+    ListedMetadata(SealedObjects objects, SystemIdentifier system) {
         this.objects = objects;
         this.system = system;
         this.index = new LogIndex(objects, system);

@@ -11,9 +11,9 @@ import io.tidemark.pipeline.catalog.RehearsalName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
@@ -61,7 +61,7 @@ public final class RepeatedLook {
     private long records;
     private List<Inventory> systems = List.of();
     private final Map<SystemIdentifier, WalTail> tails = new HashMap<>();
-    private final Map<SystemIdentifier, DamagedRecords> damagedRecords = new HashMap<>();
+    private final Map<SystemIdentifier, BadRecordSearch> damagedRecords = new HashMap<>();
     private Instant searchedAnew = Instant.MIN;
     private @Nullable LocalSystem lastLocal;
     private @Nullable SystemIdentifier production;
@@ -132,7 +132,7 @@ public final class RepeatedLook {
         // The index may have learnt about segments that were too many to be asked.
         if (now.isBefore(searchedAnew) || !now.isBefore(searchedAnew.plus(EVERYTHING))) {
             searchedAnew = now;
-            damagedRecords.values().forEach(DamagedRecords::searchAgain);
+            damagedRecords.values().forEach(BadRecordSearch::searchAgain);
         }
         Map<String, Long> seen = new HashMap<>();
         AtomicLong count = new AtomicLong();
@@ -235,7 +235,7 @@ public final class RepeatedLook {
         Production found = new SystemLives(repository.objects(), all).production(local);
         Optional<RecoveryReader> reader = found.among(all)
                 .map(system -> new RecoveryReader(
-                        system, damagedRecords.computeIfAbsent(system.system(), first -> new DamagedRecords())));
+                        system, damagedRecords.computeIfAbsent(system.system(), first -> new BadRecordSearch())));
         Optional<String> doubt = found.warning()
                 .filter(any -> found.isInDoubt())
                 .or(() -> reader.map(RecoveryReader::inUse)

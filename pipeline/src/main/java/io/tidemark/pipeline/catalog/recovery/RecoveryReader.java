@@ -7,12 +7,12 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredHistory;
 import io.tidemark.pipeline.catalog.Unreadable;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.damage.KnownDamage;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
-import io.tidemark.pipeline.catalog.log.NewestUnindexed;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
@@ -33,21 +33,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link RecoveryModel} of one system from its inventory, and adds the times that only the WAL has. For one thread. */
 public final class RecoveryReader {
+    /** How many segments that the index does not know are asked for their metadata at most. */
+    public static final int MOST_UNINDEXED = NewestUnindexed.MOST;
+
     private final Inventory system;
     private final List<Header> backups;
     private final Map<TimelineId, StoredHistory> histories;
 
-    private final DamagedRecords damagedRecords;
+    private final BadRecordSearch damagedRecords;
     private final NewestUnindexed unindexed = new NewestUnindexed();
     private final Map<WalSegmentSize, ArchivedLog> logs = new HashMap<>();
 
     /** Reads the history files. One that is corrupt counts as missing. */
     public RecoveryReader(Inventory system) {
-        this(system, new DamagedRecords());
+        this(system, new BadRecordSearch());
     }
 
     /** @param damagedRecords what the caller knows of them. This reader adds what it finds */
-    public RecoveryReader(Inventory system, DamagedRecords damagedRecords) {
+    public RecoveryReader(Inventory system, BadRecordSearch damagedRecords) {
         this.damagedRecords = damagedRecords;
         this.system = system;
         this.backups = system.backups().stream()

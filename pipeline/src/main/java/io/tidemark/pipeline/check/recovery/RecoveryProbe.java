@@ -8,7 +8,6 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
-import io.tidemark.pipeline.catalog.log.NewestUnindexed;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
@@ -74,7 +73,8 @@ public record RecoveryProbe(
         if (reader != null && reader.hasSkippedSegments()) {
             report.add(Finding.ok(
                     report.probe(),
-                    checked + ": of the WAL that is not in the index yet, only the newest " + NewestUnindexed.MOST
+                    checked + ": of the WAL that is not in the index yet, only the newest "
+                            + RecoveryReader.MOST_UNINDEXED
                             + " segments were asked for damaged records; `tidemark timeline` asks all"));
         }
         inUse.stillWritten()

@@ -4,13 +4,13 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
-import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
@@ -69,7 +69,7 @@ public final class RecoveryMapReader {
                 .sorted(Comparator.comparing(one -> production.is(one.system())))
                 .toList()) {
             WalSegmentSize size = system.segmentSize();
-            DamagedRecords damagedRecords = new DamagedRecords();
+            BadRecordSearch damagedRecords = new BadRecordSearch();
             RecoveryReader reader = new RecoveryReader(system, damagedRecords);
             SystemReader wal = size == null ? null : new SystemReader(reader, damagedRecords, system, size, doubts);
             List<Lane> own = KeyRotations.into(wal == null ? withoutWal(system, doubts) : wal.lanes(searched), keys);

@@ -10,12 +10,12 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredHistory;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.log.SegmentLog;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.recovery.DamagedRecords;
 import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.timeline.SegmentRuns;
@@ -58,7 +58,7 @@ final class SystemReader {
     private final List<Header> backups;
     private final SegmentRuns wal;
     private final Timelines timelines;
-    private final DamagedRecords damagedRecords;
+    private final BadRecordSearch damagedRecords;
     private final RecoveryModel model;
 
     /** The segments with restore points or damage. */
@@ -83,7 +83,7 @@ final class SystemReader {
      */
     SystemReader(
             RecoveryReader reader,
-            DamagedRecords damagedRecords,
+            BadRecordSearch damagedRecords,
             Inventory system,
             WalSegmentSize size,
             List<String> doubts) {

@@ -9,7 +9,6 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
-import io.tidemark.pipeline.catalog.log.ListedMetadata;
 import io.tidemark.pipeline.catalog.log.LogQuestion;
 import io.tidemark.pipeline.catalog.log.LogSpan;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -68,7 +67,7 @@ public final class ReplayedLog {
 
     /** Returns the same part for a caller that needs the metadata of every segment. The index answers where it can. */
     public StoredSegments indexed() {
-        return stored.with(new ListedMetadata(archived.objects(), stored.system()));
+        return archived.indexedSegments();
     }
 
     /** A segment and the facts about it. */

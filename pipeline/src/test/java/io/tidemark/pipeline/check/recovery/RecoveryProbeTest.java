@@ -2,7 +2,10 @@ package io.tidemark.pipeline.check.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.Facts;
 import io.tidemark.pipeline.catalog.ObjectNames;
+import io.tidemark.pipeline.catalog.log.LogFactsField;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -13,6 +16,8 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.FailureKind;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.pipeline.wal.log.LogInspector;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
@@ -114,6 +119,33 @@ final class RecoveryProbeTest {
                             "2 segments, 000000010000000000000004 to 000000010000000000000005");
             assertThat(finding.hint()).contains("tidemark backup", "tidemark copy --to a", "tidemark archive-push");
         });
+    }
+
+    @Test
+    void damagedRecordAfterTheLastBackup_isAFailureThatNamesItsSegment() {
+        fixture.segments(2, 3);
+        fixture.backup();
+        LogFacts damaged = new LogInspector().facts(List.of(Lsn.parse("0/4000028")));
+        fixture.put(
+                ObjectNames.segment(Fixture.SYSTEM, Fixture.segment(4)),
+                Facts.WAL,
+                new byte[1],
+                facts -> LogFactsField.into(facts, damaged));
+
+        assertThat(only()).satisfies(finding -> {
+            assertThat(finding.kind()).isEqualTo(FailureKind.INTEGRITY);
+            assertThat(finding.text()).contains("WAL is corrupt", "000000010000000000000004");
+        });
+    }
+
+    @Test
+    void moreUnindexedSegmentsThanAreAsked_areMentioned() {
+        fixture.segments(2, 140);
+        fixture.backup();
+
+        assertThat(findings(fixture.checked()))
+                .extracting(Finding::text)
+                .anyMatch(text -> text.contains("only the newest 128 segments"));
     }
 
     @Test

@@ -54,6 +54,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -164,6 +165,11 @@ public final class Fixture {
     }
 
     public void put(ObjectName name, String kind, byte[] content) {
+        put(name, kind, content, facts -> facts);
+    }
+
+    /** @param more adds to the metadata of the object */
+    public void put(ObjectName name, String kind, byte[] content, UnaryOperator<Facts> more) {
         Repository repository =
                 one(new RepositoryAccess(access(), Schedulers.immediate()).open("a", Requirement.REQUIRED, store));
         try (repository) {
@@ -173,8 +179,8 @@ public final class Fixture {
                             name,
                             SealedBody.ofFile(
                                     () -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(content))),
-                                    digest -> Facts.of(kind, digest, Instant.EPOCH, "test")
-                                            .with("segmentSize", WalSegmentSize.DEFAULT.bytes()),
+                                    digest -> more.apply(Facts.of(kind, digest, Instant.EPOCH, "test")
+                                            .with("segmentSize", WalSegmentSize.DEFAULT.bytes())),
                                     new Compress(1, Schedulers.immediate()))));
         }
     }

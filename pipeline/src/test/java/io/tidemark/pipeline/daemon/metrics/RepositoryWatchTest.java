@@ -33,7 +33,8 @@ final class RepositoryWatchTest {
                     TestRepository.ARCHIVED);
             archived.incrementAndGet();
         }
-        watch.look(Mono.fromSupplier(repository::opened)).block(Duration.ofMinutes(1));
+        assertThat(watch.look(Mono.fromSupplier(repository::opened)).block(Duration.ofMinutes(1)))
+                .isNotNull();
         return repository.store().names().stream()
                 .filter(name -> name.startsWith("index/log/"))
                 .map(name -> name.substring(name.lastIndexOf('/') + 1))

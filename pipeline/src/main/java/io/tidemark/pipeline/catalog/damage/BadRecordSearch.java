@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.recovery;
+package io.tidemark.pipeline.catalog.damage;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * Finds the segments of one system in which archiving has noticed a damaged record. Replay ends there. A caller that looks again and again
  * keeps this object, so that only new segments are searched. For one thread at a time.
  */
-public final class DamagedRecords {
+public final class BadRecordSearch {
     private final SortedSet<WalSegmentName> found = new TreeSet<>();
     private final Map<TimelineId, Searched> searched = new HashMap<>();
 
@@ -47,7 +47,7 @@ public final class DamagedRecords {
      * @param way the spans of the path, the oldest first
      * @param stored the segments that have their normal names. Only those were inspected
      */
-    List<WalSegmentName> along(ArchivedLog log, List<LogSpan> way, SegmentRuns stored) {
+    public List<WalSegmentName> along(ArchivedLog log, List<LogSpan> way, SegmentRuns stored) {
         List<LogSpan> spans = way.stream()
                 .flatMap(span -> stored
                         .from(span.first())
@@ -59,7 +59,7 @@ public final class DamagedRecords {
                 .flatMap(span -> rest(span, stored, log.segmentSize()).stream())
                 .toList();
         awaitEach(
-                log.ofListed(stored::contains).ofInspected().backwards(unknown, DamagedRecords::mayBeDamaged),
+                log.ofListed(stored::contains).ofInspected().backwards(unknown, BadRecordSearch::mayBeDamaged),
                 segment -> found.add(segment.segment()));
         spans.forEach(span -> searched.put(span.timeline(), new Searched(span, stored.count(span))));
         found.removeIf(segment -> !isStillDamaged(log, segment));

@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.catalog.log;
+package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -6,6 +6,8 @@ import io.tidemark.pipeline.catalog.SealedObjects;
 import io.tidemark.pipeline.catalog.StoredSegments;
 import io.tidemark.pipeline.catalog.StoredSegments.Form;
 import io.tidemark.pipeline.catalog.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.ArchiverIndex;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,22 +18,22 @@ import reactor.core.publisher.Mono;
  * Limits how many segments that the index does not know are asked for their metadata, and asks each of them once. It is for reports that run
  * every minute. They search from the end of the WAL, so the newest segments are those that are asked.
  */
-public final class NewestUnindexed implements StoredSegments.Shortcut {
+final class NewestUnindexed implements StoredSegments.Shortcut {
     /** An archiver that may write the index leaves fewer, even if one of its updates has failed. */
-    public static final int MOST = 2 * ArchiverIndex.EVERY;
+    static final int MOST = 2 * ArchiverIndex.EVERY;
 
     private final Set<WalSegmentName> admitted = new HashSet<>();
     private final Map<WalSegmentName, Mono<Form>> answers = new HashMap<>();
     private boolean hasRefused;
 
     /** Returns a log that remembers the answers of the admitted segments. */
-    public ArchivedLog log(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
+    ArchivedLog log(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
         return new ArchivedLog(
                 objects, new StoredSegments(objects, system).withStreamed(size).with(this), size);
     }
 
     /** Whether a search may ask this segment. It is the test for {@link ArchivedLog#asking}. */
-    public synchronized boolean admits(WalSegmentName segment) {
+    synchronized boolean admits(WalSegmentName segment) {
         if (admitted.size() < MOST) {
             admitted.add(segment);
         }
@@ -40,7 +42,7 @@ public final class NewestUnindexed implements StoredSegments.Shortcut {
     }
 
     /** Whether a search has skipped a segment because of the limit. */
-    public synchronized boolean hasRefused() {
+    synchronized boolean hasRefused() {
         return hasRefused;
     }
 
