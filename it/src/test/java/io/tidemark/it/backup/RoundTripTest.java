@@ -20,7 +20,7 @@ final class RoundTripTest {
     @Test
     void destroyedCluster_isRestoredFromABucket(TestEnvironment environment, S3Servers servers) throws Exception {
         RoundTrip.run(
-                new Cluster(environment, 17, List.of("far")).inBucket("far", servers.s3proxy()),
+                new Cluster(environment, 17, List.of("far")).inBucket("far", servers.s3proxy().http()),
                 1,
                 BackupSource.ONLINE);
     }

@@ -45,13 +45,14 @@ public final class KeysAuditText {
             lines.add(ERASURE);
         }
         for (AuditedRepository look : looks) {
+            int first = lines.size();
             lines.add("");
             lines.add("repository \"" + look.repository().name() + "\"  " + Printable.of(look.location()));
             if (look.failure() != null) {
                 lines.add("  " + Printable.of(ErrorText.inOneLine(look.failure())));
             }
             for (AuditedSystem system : look.systems()) {
-                lines.add("  system      " + system.system());
+                lines.add("  system      " + look.production().describe(system.system()));
                 if (name == null) {
                     add(lines, system);
                 } else {
@@ -59,6 +60,7 @@ public final class KeysAuditText {
                 }
                 system.doubts().forEach(doubt -> lines.add("    NOT KNOWN " + Printable.of(doubt)));
             }
+            lines.subList(first, lines.size()).replaceAll(look.hints()::in);
         }
         if (name != null) {
             lines.add("");

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.inspect.timeline;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -68,15 +69,16 @@ public final class RecoveryMapReader {
                 .sorted(Comparator.comparing(one -> production.is(one.system())))
                 .toList()) {
             WalSegmentSize size = system.segmentSize();
-            RecoveryReader reader = new RecoveryReader(system);
-            SystemReader wal = size == null ? null : new SystemReader(reader, system, size, doubts);
+            BadRecordSearch damagedRecords = new BadRecordSearch();
+            RecoveryReader reader = new RecoveryReader(system, damagedRecords);
+            SystemReader wal = size == null ? null : new SystemReader(reader, damagedRecords, system, size, doubts);
             List<Lane> own = KeyRotations.into(wal == null ? withoutWal(system, doubts) : wal.lanes(searched), keys);
             lanes.addAll(Drops.into(own, repository, system, searched, doubts));
             abandoned.put(system.system(), Set.copyOf(system.marks().abandoned()));
             try {
                 reader.inUse().parallel().forEach(one -> doubts.add("which timeline is production: " + one));
                 if (production.is(system.system())) {
-                    window = wal == null ? reader.window() : wal.window();
+                    window = reader.window();
                 }
             } catch (IntegrityFailed | RefusedForSafety shown) {
                 // The lanes already show a missing history file or backup.

@@ -50,6 +50,20 @@ public final class StreamedWal {
         return both;
     }
 
+    /** Returns a copy without the WAL from these segments on. Other timelines stay whole. */
+    public StreamedWal before(List<WalSegmentName> ends, WalSegmentSize size) {
+        StreamedWal older = new StreamedWal();
+        ranges.forEach((timeline, own) -> {
+            Lsn limit = ends.stream()
+                    .filter(end -> end.timeline().equals(timeline))
+                    .map(end -> end.start(size))
+                    .findFirst()
+                    .orElse(LogSpan.END);
+            own.headMap(limit).forEach((start, end) -> older.add(timeline, start, end.isAfter(limit) ? limit : end));
+        });
+        return older;
+    }
+
     private void add(TimelineId timeline, Lsn start, Lsn end) {
         NavigableMap<Lsn, Lsn> own = ranges.computeIfAbsent(timeline, any -> new TreeMap<>());
         Map.Entry<Lsn, Lsn> last = own.lastEntry();

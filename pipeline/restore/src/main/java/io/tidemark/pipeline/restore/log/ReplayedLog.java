@@ -65,6 +65,11 @@ public final class ReplayedLog {
         return stored;
     }
 
+    /** Returns the same part for a caller that needs the metadata of every segment. The index answers where it can. */
+    public StoredSegments indexed() {
+        return archived.indexedSegments();
+    }
+
     /** A segment and the facts about it. */
     public record Found(WalSegmentName segment, LogFacts facts) {}
 
