@@ -133,7 +133,7 @@ final class ServedCalls implements CallHandler {
                             told.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return new CallOutcome.Ended(Contract.ARCHIVE_COMMAND.number(ExitCode.of(failure)));
                         }))
-                .doOnNext(verdict -> tell(file, options, told));
+                .doOnNext(verdict -> tell(cluster, file, options, told));
     }
 
     /**
@@ -150,9 +150,9 @@ final class ServedCalls implements CallHandler {
                 configuration, configuration.cluster(options.cluster()).name(), call.workingDirectory());
     }
 
-    private void tell(Path file, GlobalOptions options, Told told) {
+    private void tell(ClusterSettings cluster, Path file, GlobalOptions options, Told told) {
         Severity least = options.verbosity() == Verbosity.QUIET ? Severity.WARN : Severity.INFO;
-        notes.take(String.valueOf(file.getFileName())).stream()
+        notes.take(cluster.name(), String.valueOf(file.getFileName())).stream()
                 .filter(event -> event.kind().severity().compareTo(least) >= 0)
                 .forEach(event -> told.say(StderrEvents.line(event)));
     }
@@ -169,7 +169,7 @@ final class ServedCalls implements CallHandler {
                             told.say(hints(now, call, options).in(ErrorText.of(failure)));
                             return ExitCode.of(failure);
                         }))
-                .doOnNext(code -> tell(command.file(), options, told))
+                .doOnNext(code -> tell(cluster, command.file(), options, told))
                 .map(code -> new CallOutcome.Ended(
                         code == ExitCode.DONE || code == ExitCode.ABSENT ? code.number() : ExitCode.DOUBT.number()));
     }

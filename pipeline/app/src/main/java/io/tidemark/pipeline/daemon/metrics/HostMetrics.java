@@ -94,9 +94,10 @@ public final class HostMetrics implements StatusReport {
             @Override
             public EventLog ofCluster(String cluster) {
                 ClusterCounts ours = of(cluster);
+                EventLog nextOfCluster = next.ofCluster(cluster);
                 return event -> {
                     ours.report(event);
-                    next.report(event);
+                    nextOfCluster.report(event);
                 };
             }
         };
