@@ -140,6 +140,10 @@ final class UpgradeTest {
         upgraded.start();
         String connection = "--set=cluster.prod.connection=" + cluster.connection(upgraded);
 
+        softly.assertThat(cluster.product().run("info", connection).said())
+                .doesNotContain("prod: OK")
+                .contains("production has no backup");
+        softly.assertThat(cluster.product().run("timeline", connection).said()).contains("production has no backup");
         Programs.Outcome rehearsed =
                 cluster.product().run("rehearse", "--scratch", scratch, "--pg-bin", programs(), connection);
         softly.assertThat(rehearsed.exit()).isEqualTo(8);

@@ -86,9 +86,7 @@ final class ClusterWatch {
 
     private Mono<RepeatedLook.Outlook> outlook(ConfiguredRepository configured) {
         RepositoryWatch watch = new RepositoryWatch(
-                cluster.dataDirectory(),
-                () -> counts.of(configured.name()).counted().files(),
-                clock);
+                cluster.inUse(), () -> counts.of(configured.name()).counted().files(), clock);
         return watch.look(configured.opening());
     }
 

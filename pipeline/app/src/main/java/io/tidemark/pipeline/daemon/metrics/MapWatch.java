@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.host.ShellWord;
@@ -87,7 +86,7 @@ final class MapWatch {
                 Mono<RecoveryMap> map = Mono.usingWhen(
                                 repository.opening(),
                                 opened -> sequential(() -> RecoveryMapReader.recent(clock, SEGMENTS)
-                                        .of(opened, LocalSystem.in(cluster.dataDirectory()))),
+                                        .of(opened, cluster.inUse().get().orElse(null))),
                                 opened -> Mono.fromRunnable(opened::close))
                         .subscribeOn(files);
                 repositories.add(new Watched(

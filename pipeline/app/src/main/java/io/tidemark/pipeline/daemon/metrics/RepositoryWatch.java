@@ -8,12 +8,12 @@ import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
 /** Finds out what one repository can restore, and adds the WAL that this process has archived to its index. For one thread at a time. */
@@ -24,15 +24,15 @@ final class RepositoryWatch {
     private static final Duration AFTER_A_FAILURE = Duration.ofDays(1);
 
     private final RepeatedLook look = new RepeatedLook();
-    private final @Nullable Path dataDirectory;
+    private final Supplier<Optional<LocalSystem>> inUse;
     private final LongSupplier archivedFiles;
     private final Clock clock;
     private long files;
     private long indexedFiles;
     private Instant nextIndex = Instant.MIN;
 
-    RepositoryWatch(@Nullable Path dataDirectory, LongSupplier archivedFiles, Clock clock) {
-        this.dataDirectory = dataDirectory;
+    RepositoryWatch(Supplier<Optional<LocalSystem>> inUse, LongSupplier archivedFiles, Clock clock) {
+        this.inUse = inUse;
         this.archivedFiles = archivedFiles;
         this.clock = clock;
     }
@@ -49,7 +49,7 @@ final class RepositoryWatch {
 
     private RepeatedLook.Outlook lookInto(Repository repository) {
         files = archivedFiles.getAsLong();
-        RepeatedLook.Outlook outlook = look.at(repository, LocalSystem.in(dataDirectory), clock.instant());
+        RepeatedLook.Outlook outlook = look.at(repository, inUse.get().orElse(null), clock.instant());
         if (files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS
                 && clock.instant().isAfter(nextIndex)) {
             indexedFiles = files;

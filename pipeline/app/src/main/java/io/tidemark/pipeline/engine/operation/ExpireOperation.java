@@ -6,12 +6,12 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.SystemInUse;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
@@ -62,7 +62,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
         ExpiryReport report = Expiry.run(
                 repository,
                 books::infoToChange,
-                LocalSystem.in(cluster.dataDirectory()),
+                SystemInUse.of(context, cluster),
                 policy(repository.name()),
                 writer(context),
                 mode);

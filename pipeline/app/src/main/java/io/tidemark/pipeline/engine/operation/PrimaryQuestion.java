@@ -4,8 +4,6 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
-import io.tidemark.pipeline.control.Await;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
@@ -17,7 +15,6 @@ import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /** Asks a running server which system and timeline it has. The archive alone cannot always tell. */
@@ -46,27 +43,6 @@ final class PrimaryQuestion {
             return request.goal().timeline() == null && request.goal().follow() != RecoveryGoal.Follow.CURRENT
                     ? ofSystem.withTimeline(found.timeline())
                     : ofSystem;
-        } finally {
-            awaitCleanUp(PATIENCE, session.close());
-        }
-    }
-
-    /** Returns the system of the server behind a connection string of the configuration; empty if it does not answer in time. */
-    static Optional<LocalSystem> running(CommandContext context, String conninfo) {
-        try {
-            return Await.within(PATIENCE, () -> Optional.of(identify(context, conninfo)), Optional::empty);
-        } catch (TidemarkException silent) {
-            return Optional.empty();
-        }
-    }
-
-    private static LocalSystem identify(CommandContext context, String conninfo) {
-        PostgresConnection session =
-                await(context.postgres().connect(context.connection(conninfo), SessionMode.REPLICATION));
-        try {
-            return LocalSystem.running(
-                    new SystemIdentifier(await(session.identifySystem()).systemIdentifier()),
-                    session.server().majorVersion());
         } finally {
             awaitCleanUp(PATIENCE, session.close());
         }

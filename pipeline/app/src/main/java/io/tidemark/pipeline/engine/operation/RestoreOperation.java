@@ -15,6 +15,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.SystemInUse;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -39,7 +40,6 @@ import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.tde.KeySources;
 import io.tidemark.sinks.StoreException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -126,17 +126,10 @@ public final class RestoreOperation implements AutoCloseable {
         return new SystemChoice(context.asOf().isPresent() ? null : localSystem(), stranger);
     }
 
-    /** After pg_upgrade, data-directory may still name the old cluster, which is stopped, while the new one answers in its place. */
     private @Nullable LocalSystem localSystem() {
-        LocalSystem local = LocalSystem.in(cluster.dataDirectory());
-        String connection = cluster.connection();
-        if (stranger == SystemChoice.Stranger.IGNORED
-                || connection == null
-                || local != null && local.lastRun().equals(Instant.MAX)
-                || cluster.dataDirectory() == null) {
-            return local;
-        }
-        return PrimaryQuestion.running(context, connection).orElse(local);
+        return stranger == SystemChoice.Stranger.IGNORED
+                ? LocalSystem.in(cluster.dataDirectory())
+                : SystemInUse.of(context, cluster);
     }
 
     /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */

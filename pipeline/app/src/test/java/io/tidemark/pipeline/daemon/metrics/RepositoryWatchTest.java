@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -21,7 +22,7 @@ final class RepositoryWatchTest {
     private final TestRepository repository = new TestRepository();
     private final AtomicLong archived = new AtomicLong();
     private final RepositoryWatch watch =
-            new RepositoryWatch(null, archived::get, Clock.fixed(TestRepository.ARCHIVED, ZoneOffset.UTC));
+            new RepositoryWatch(Optional::empty, archived::get, Clock.fixed(TestRepository.ARCHIVED, ZoneOffset.UTC));
 
     /** Returns the objects of the index after these segments were archived, and the service has looked. */
     private List<String> after(int first, int last) {
