@@ -75,7 +75,10 @@
 
     <class-data.skip>false</class-data.skip>
     <unit.skip>false</unit.skip>
-    <unit.forks>2</unit.forks>
+    <!-- Modules are built side by side (.mvn/maven.config). Those that all others wait for use two processes. -->
+    <unit.forks>1</unit.forks>
+    <!-- Quick tests end before the optimizing compiler pays off. Slow ones need it, because only it uses the processor's AES. -->
+    <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
     <!-- JUnit's tags of the unit tests that run, and of those that are left out. The profile "full" leaves none out. -->
     <unit.only/>
     <unit.without>slow</unit.without>
@@ -809,8 +812,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Unit tests end before the optimizing compiler pays off. -->
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${unit.compiler}</argLine>
           <groups>${unit.only}</groups>
           <excludedGroups>${unit.without}</excludedGroups>
           <!-- With several processes, Maven's own one looks for the tests. .mvn/jvm.config keeps BlockHound out of it. -->
@@ -846,6 +848,7 @@
       <id>full</id>
       <properties>
         <unit.without/>
+        <unit.compiler/>
       </properties>
     </profile>
     <profile>

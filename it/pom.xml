@@ -36,6 +36,20 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it is built first: it puts the client beside the jars. -->
+    <dependency>
+      <groupId>io.tidemark</groupId>
+      <artifactId>deploy</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only so that it is built first. It is a separate program, whose jars are not on the tests' class path. -->
     <dependency>
       <groupId>io.tidemark</groupId>

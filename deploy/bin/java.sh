@@ -1,9 +1,9 @@
 # Finds Java and sets its options. bin/tidemark includes this file, which uses that script's functions and variables.
 
-# Builds what the demo runs, and nothing else: no tests and no checks. Java's optimizing compiler is off, to leave Maven both cores.
+# Builds what the demo runs, and nothing else: no tests and no checks.
 build_for_demo() {
     cd "$bin/../.." || return
-    MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -Pfast,demo -pl deploy -am package </dev/null 2>&1 && echo 'tidemark: built'
+    mvn -B -Pfast,demo -pl deploy -am package </dev/null 2>&1 && echo 'tidemark: built'
 }
 # Turns Maven's output into a line for each module and for every 50 downloads, and passes on its errors. Fails unless the build has succeeded.
 show_progress() {

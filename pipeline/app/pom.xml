@@ -10,6 +10,7 @@
   <artifactId>pipeline</artifactId>
   <name>Tidemark: the program</name>
   <properties>
+    <unit.forks>2</unit.forks>
     <!-- The beginnings of the groups whose jars only the stores in Azure and Google Cloud need. -->
     <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus</cloud.groups>
     <!-- The installed product: lib/ has the jars, and share/man the manual pages. The launcher looks for it here. -->

@@ -9,6 +9,9 @@
   </parent>
   <artifactId>repository</artifactId>
   <name>Tidemark: the objects and keys of a repository</name>
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>

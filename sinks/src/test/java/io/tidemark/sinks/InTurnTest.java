@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,6 +41,7 @@ class InTurnTest {
 
     @ParameterizedTest
     @MethodSource("operators")
+    @Tag("slow")
     void operator_requestsFromTwoThreads_emitsEachItemOnce(Function<Flux<Integer>, Flux<Integer>> operator)
             throws InterruptedException {
         ConcurrentLinkedQueue<Integer> received = new ConcurrentLinkedQueue<>();

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.bouncycastle.crypto.AsymmetricCipherKeyPair;
 import org.bouncycastle.crypto.hpke.HPKE;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares HPKE from Tink with that from BouncyCastle, an independent implementation. */
@@ -45,6 +46,7 @@ class HpkeWrapTest {
     }
 
     @Test
+    @Tag("slow")
     void unwrap_ofAnyChangedBitOrOtherInfo_fails() {
         byte[] wrapped = HpkeWrap.wrap(key.publicKey(), PLAIN, INFO);
         // X25519 ignores the highest bit of a public key (RFC 7748), but HPKE authenticates it.

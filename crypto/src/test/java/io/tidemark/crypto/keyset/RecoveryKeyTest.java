@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ class RecoveryKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"aes256.key", "aes128-sha512.key", "scrypt.key"})
+    @Tag("slow")
     void parsePem_ofAnEncryptedKeyByOpenssl_opensWithItsPassphraseOnly(String file) {
         assertThat(RecoveryPrivateKey.parsePem(pem(file), PASSPHRASE).publicKey())
                 .isEqualTo(publicKey);
@@ -102,6 +104,7 @@ class RecoveryKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void generate_writtenInBothForms_readsBack() {
         RecoveryPrivateKey key = RecoveryPrivateKey.generate(random);
 

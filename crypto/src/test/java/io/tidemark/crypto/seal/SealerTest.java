@@ -12,6 +12,7 @@ import io.tidemark.crypto.Vectors;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class SealerTest {
     }
 
     @Test
+    @Tag("slow")
     void open_anySegmentOfAnyObjectInAnyOrder_givesItsBytes() {
         Seeds.each(5, random -> {
             byte[] plain = Seeds.bytes(random, random.nextInt(400_000));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes a sealed object in every possible way. It must never return a byte that was not authenticated. */
@@ -44,6 +45,7 @@ class TamperingTest {
     }
 
     @Test
+    @Tag("slow")
     void cut_aroundEveryBorderOfALargeObject_fails() {
         for (int border = 0; border <= large.length; border += 65_536) {
             for (int off = -20; off <= 20; off++) {

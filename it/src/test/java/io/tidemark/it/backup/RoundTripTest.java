@@ -1,6 +1,5 @@
 package io.tidemark.it.backup;
 
-
 import io.tidemark.it.backup.RoundTrip.BackupSource;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
@@ -20,7 +19,8 @@ final class RoundTripTest {
     @Test
     void destroyedCluster_isRestoredFromABucket(TestEnvironment environment, S3Servers servers) throws Exception {
         RoundTrip.run(
-                new Cluster(environment, 17, List.of("far")).inBucket("far", servers.s3proxy().http()),
+                new Cluster(environment, 17, List.of("far"))
+                        .inBucket("far", servers.s3proxy().http()),
                 1,
                 BackupSource.ONLINE);
     }

@@ -1,6 +1,5 @@
 package io.tidemark.it.backup;
 
-
 import io.tidemark.it.backup.RoundTrip.BackupSource;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;

@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +164,7 @@ final class BrokenAnswersTest {
 
     @ParameterizedTest
     @MethodSource("violations")
+    @Tag("slow")
     void aWrongAnswer_isAViolation_isNotRepeated_andEndsItsConnection(UnaryOperator<Reply> violation) {
         once(Operation.GET, violation);
 

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Scheduler;
@@ -52,6 +53,7 @@ final class DeadlineTest {
     }
 
     @Test
+    @Tag("slow")
     void operations_endInTime_ifAllThreadsForFilesHang() {
         Scheduler tasks = Schedulers.newBoundedElastic(1, 100, "hanging");
         CompletableFuture<Void> released = new CompletableFuture<>();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ final class ExamineTest {
     }
 
     @Test
+    @Tag("slow")
     void anyHost_canBeExamined_andFailsWithoutASecondTry() {
         KmipClient client = lab.client();
         KmipHost host = Lab.host(lab.server);
@@ -76,6 +78,7 @@ final class ExamineTest {
     }
 
     @Test
+    @Tag("slow")
     void anExamination_whoseLookupOfTheNameHangs_endsInTime() {
         lab.hasKey(lab.client()); // The first connection is slow, because classes are loaded.
         KmipClient client = lab.client(settings -> settings.withDeadline(Duration.ofSeconds(4)));

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentHost_isSkippedForReadOperations() {
         lab.hasKey(client);
         lab.kms.distort(Operation.GET, reply -> Reply.none());
@@ -118,6 +120,7 @@ final class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void ifNoHostAnswers_theFailureHasTheReasonOfEach() {
         lab.server.shows(ServerTls.good().showing("server-expired.crt"));
         secondServer.stop();

@@ -18,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ final class PoolTest {
 
     @ParameterizedTest
     @CsvSource({"1, 8", "1, 1", "4, 8"})
+    @Tag("slow")
     void eachOfManyRequests_getsItsOwnAnswer(int connections, int depth) {
         KmipClient client = lab.client(Lab.pool(connections, depth));
         List<UniqueIdentifier> keys = new ArrayList<>();
@@ -129,6 +131,7 @@ final class PoolTest {
     }
 
     @Test
+    @Tag("slow")
     void moreRequestsThanMayWait_failAtOnce() {
         KmipClient client = lab.client(Lab.pool(1, 1));
         lab.hasKey(client);
@@ -205,6 +208,7 @@ final class PoolTest {
     }
 
     @Test
+    @Tag("slow")
     void aHundredClients_startNoThreads() {
         lab.hasKey(lab.client());
         int before = Thread.activeCount();

@@ -18,10 +18,12 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys never appear in logs, messages or exceptions, whatever fails and whatever is logged. */
+@Tag("slow")
 final class SecrecyTest {
     private final List<String> logged = new CopyOnWriteArrayList<>();
 

@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +180,7 @@ final class ServerHabitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("slow")
     void withoutACertificate_aServerThatClosesInSilence_isSuspectedToWantOne(String version) {
         lab = new Lab(
                 directory,
@@ -193,6 +195,7 @@ final class ServerHabitsTest {
     }
 
     @Test
+    @Tag("slow")
     void cipherSuitesOfPyKmipWithRsa_workIfTheyAreNamed() {
         String cipher = "TLS_RSA_WITH_AES_128_CBC_SHA256";
         assumeThat(Security.getProperty("jdk.tls.disabledAlgorithms"))

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,6 +150,7 @@ final class VersionsTest {
     }
 
     @Test
+    @Tag("slow")
     void aVersionThatIsAskedFor_isTheOneThatIsSpoken_orRefusedUnsent() {
         lab = new Lab(directory);
         KmipClient client = lab.client();

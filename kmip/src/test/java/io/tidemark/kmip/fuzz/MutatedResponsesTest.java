@@ -22,6 +22,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,6 +45,7 @@ final class MutatedResponsesTest {
             .toList();
 
     @Test
+    @Tag("slow")
     void aMutatedAnswer_endsInATypedErrorOrInWhatTheSecondDecoderReadsToo() {
         answers.forEach(answer -> ResponseTarget.fuzzerTestOneInput(answer.response()));
         for (int round = 0; round < ROUNDS; round++) {

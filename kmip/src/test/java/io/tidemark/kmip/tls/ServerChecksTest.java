@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ final class ServerChecksTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("badCertificates")
+    @Tag("slow")
     void aBadCertificateOfTheServer_isRefusedWithAnExplanation(String version, String file, Check check, String words)
             throws Exception {
         Caller.Outcome outcome = call(

@@ -33,6 +33,7 @@ import java.util.zip.CRC32C;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ final class EncryptedClusterTest {
 
     /** In an emergency, nobody converts the segments first. */
     @Test
+    @Tag("slow")
     void cluster_comesBackOverWalThatWasArchivedWithoutTheKey() throws Exception {
         Path restored = directory.resolve("restored");
         Files.delete(stored(SECOND));
@@ -127,6 +129,7 @@ final class EncryptedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void cluster_comesBackUnderAnotherKey_whenItsOwnIsGone() throws Exception {
         Path restored = directory.resolve("restored");
         Path ring = directory.resolve("other.per");

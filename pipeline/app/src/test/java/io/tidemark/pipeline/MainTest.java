@@ -12,10 +12,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program as a process of its own: its exit codes, its output, and the classes that it loads. */
+@Tag("slow")
 final class MainTest {
     private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
 

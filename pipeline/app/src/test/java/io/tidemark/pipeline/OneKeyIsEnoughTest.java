@@ -14,10 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands on two repositories that open with a key in Vault alone, or with the recovery key alone. */
+@Tag("slow")
 final class OneKeyIsEnoughTest {
     private static final Pattern ROOT = Pattern.compile("root: ([0-9a-f]{32})");
 

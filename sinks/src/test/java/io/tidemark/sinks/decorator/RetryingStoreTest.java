@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -126,6 +127,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void aStoreThatHasNeverAnswered_isGivenUpSooner() {
         RetryingStore store = never(Fault.any().fails(DOWN));
 
@@ -137,6 +139,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void aStoreThatHasNoSuchObject_hasAnswered() {
         RetryingStore store = never(Fault.delete().fails(DOWN));
 
@@ -148,6 +151,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void aStoreThatStaysAway_isGivenUpWithinTheDeadline_andTheErrorSaysHowOften() {
         RetryingStore store = over(Fault.any().fails(DOWN));
         List<Throwable> errors = new ArrayList<>();
@@ -192,6 +196,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void get_cutAtEveryBorder_neverRepeatsAByte() {
         byte[] all = random(200_000);
         behind.plant("a/b", all);
@@ -283,6 +288,7 @@ final class RetryingStoreTest extends ObjectStoreContract {
     }
 
     @Test
+    @Tag("slow")
     void aBurstOfSlowDown_spreadsTheOperationsOfAllCallers() {
         RetryingStore store = over(Fault.put().untilAfter(60).fails(SLOW_DOWN));
         List<Long> begun = new ArrayList<>();

@@ -37,6 +37,7 @@ import java.util.function.Function;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -241,6 +242,7 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
+    @Tag("slow")
     void keyOfAServiceAccount_isExchanged_andNeverShown() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
@@ -279,6 +281,7 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
+    @Tag("slow")
     void federation_exchangesThePodsCurrentToken(@TempDir Path directory) throws Exception {
         // Google's library sends the pod's token over TLS only.
         LoopbackCertificate loopback = LoopbackCertificate.madeIn(directory);
@@ -302,6 +305,7 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
+    @Tag("slow")
     void certificate_mustBeTrusted(@TempDir Path directory) throws Exception {
         LoopbackCertificate loopback = LoopbackCertificate.madeIn(directory);
         try (ScriptedHttp secure = new ScriptedHttp(service, loopback.tls())) {

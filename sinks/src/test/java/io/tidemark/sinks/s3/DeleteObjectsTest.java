@@ -6,10 +6,12 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 /** Deleting many objects with one request. */
+@Tag("slow")
 final class DeleteObjectsTest {
     @Test
     void keyThatIsRefusedInAnAnswerWithStatus200_failsTheCall() {

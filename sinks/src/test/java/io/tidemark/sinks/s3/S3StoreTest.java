@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -183,6 +184,7 @@ final class S3StoreTest {
     // Conditional writes.
 
     @Test
+    @Tag("slow")
     void aStoreThatKeepsItsConditions_isTriedInBothWays_andNothingStays() {
         S3Store store = playing();
 

@@ -6,9 +6,11 @@ import io.tidemark.crypto.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes, cuts, extends and mixes files of servers, and runs {@link KeyFileTarget} on each result. */
+@Tag("slow")
 class MutatedKeyFilesTest {
     private static final List<byte[]> FILES = io.tidemark.crypto.tde.fuzz.Seeds.files();
 

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,6 +40,7 @@ class DamagedKeyFilesTest {
 
     @ParameterizedTest
     @MethodSource("sets")
+    @Tag("slow")
     void relationKeys_withAnyBitFlipped_giveATypedErrorOrTheSameKeys(TdeSet set) {
         byte[] original = set.keyFile("5_keys");
         RelationKeyFile file = set.relationKeys();
@@ -66,6 +68,7 @@ class DamagedKeyFilesTest {
 
     @ParameterizedTest
     @MethodSource("sets")
+    @Tag("slow")
     void walKeys_withAnyBitFlipped_giveATypedErrorOrNoOtherKeys(TdeSet set) {
         byte[] original = set.keyFile("wal_keys");
         WalKeyFile file = set.walKeys();

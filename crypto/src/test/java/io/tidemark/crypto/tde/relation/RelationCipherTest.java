@@ -16,6 +16,7 @@ import java.util.Random;
 import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -92,6 +93,7 @@ class RelationCipherTest {
      * above.
      */
     @Test
+    @Tag("slow")
     void encryptAndDecrypt_tensOfThousandsOfPages_stayWhatTheyWere() {
         byte[] plain = Seeds.bytes(new Random(4), PAGE);
         ByteBuffer page = ByteBuffer.allocate(PAGE);

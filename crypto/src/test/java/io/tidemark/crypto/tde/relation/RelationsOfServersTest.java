@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -96,6 +97,7 @@ class RelationsOfServersTest {
      */
     @ParameterizedTest
     @MethodSource("sets")
+    @Tag("slow")
     void pages_underAnotherRelationsKeyOrAChangedBaseIv_haveNoChecksum(TdeSet set) {
         RelationKeyFile keys = set.relationKeys();
         String name = set.names("rel").get(0);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -129,6 +130,7 @@ class WalCipherTest {
      * above.
      */
     @Test
+    @Tag("slow")
     void apply_thousandsOfPieces_stayWhatTheReferenceSays() {
         List<WalEncryptionRange> ranges =
                 List.of(WalEncryptionRange.encrypted(at(1, 0x100003), InternalKey.random(Cipher.AES_128, random)));

@@ -64,7 +64,8 @@ final class ReferencesTest {
         List<Path> files;
         try (Stream<Path> all = Files.walk(ROOT.resolve("pipeline"))) {
             files = all.filter(file -> file.toString().endsWith(".class")
-                            && file.toString().contains(CLASSES) && !file.startsWith(ROOT.resolve("pipeline/target")))
+                            && file.toString().contains(CLASSES)
+                            && !file.startsWith(ROOT.resolve("pipeline/target")))
                     .toList();
         }
         Map<String, EventKind> kinds = new TreeMap<>();

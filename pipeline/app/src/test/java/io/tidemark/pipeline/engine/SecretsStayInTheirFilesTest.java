@@ -37,11 +37,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Schedulers;
 
 /** No message quotes the content of a file with secrets, also if a setting names that file by mistake. */
+@Tag("slow")
 final class SecretsStayInTheirFilesTest {
     private static final String CANARY = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY";
     private static final int PART = 8;

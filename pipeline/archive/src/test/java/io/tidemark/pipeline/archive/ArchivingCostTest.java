@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.test.StepVerifier;
@@ -150,6 +151,7 @@ final class ArchivingCostTest {
     }
 
     @Test
+    @Tag("slow")
     void twoRepositories_payEachForItself() throws IOException {
         initialise(second, '2');
         push();

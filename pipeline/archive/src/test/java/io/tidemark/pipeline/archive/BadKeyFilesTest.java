@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -107,6 +108,7 @@ final class BadKeyFilesTest {
 
     /** While the key server is away, only the capture opens these segments. */
     @Test
+    @Tag("slow")
     void foreignObjectsInPlaceOfCaptures_doNotStopSegmentsAsFound_whoseCapturesGetOtherNames() throws IOException {
         TdeServer.takeKey(bench);
         pushed(ENCRYPTED);

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +79,7 @@ final class BranchFetchTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentBehindTheEndOfTheBranch_isAbsent_thoughAnotherBranchGoesOn() {
         assertThat(fetch(NEXT, branch(rival, SEGMENT))).isInstanceOf(Absent.class);
         assertThat(fetch(NEXT, branch(first, null))).isInstanceOf(Found.class);

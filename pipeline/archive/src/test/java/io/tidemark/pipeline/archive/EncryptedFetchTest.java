@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,6 +58,7 @@ final class EncryptedFetchTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    @Tag("slow")
     void segments_areWrittenUnderTheRangesOfThisVeryDirectory(TdeServer server) throws IOException {
         archived(server, server.raw().firstKey());
         try (WalRangeTable fresh = server.freshRange(bench, server.raw().firstKey())) {
@@ -74,6 +76,7 @@ final class EncryptedFetchTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    @Tag("slow")
     void segments_comeBackToTheirOwnServer_asTheyWere(TdeServer server) throws IOException {
         for (String segment : server.raw().keySet()) {
             archived(server, segment);
@@ -123,6 +126,7 @@ final class EncryptedFetchTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentStoredAsFound_isOpenedWithTheKeysOfItsNode() throws IOException {
         server.into(bench);
         TdeServer.takeKey(bench);

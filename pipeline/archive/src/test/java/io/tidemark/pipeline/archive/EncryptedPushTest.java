@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class EncryptedPushTest {
     /** The segment is decrypted in memory by the ranges in pg_tde/wal_keys, and sealed at once. */
     @ParameterizedTest
     @MethodSource("servers")
+    @Tag("slow")
     void everySegmentOfAServer_isStoredInItsPlainForm(TdeServer server) throws IOException {
         server.into(bench).required("a", store);
         for (String segment : server.raw().keySet()) {
@@ -239,6 +241,7 @@ final class EncryptedPushTest {
      * fill up.
      */
     @Test
+    @Tag("slow")
     void outageOfTheKeyServer_delaysOnlyTheFirstPush() throws IOException {
         server.into(bench).required("a", store);
         bench.deadline = Duration.ofSeconds(8);

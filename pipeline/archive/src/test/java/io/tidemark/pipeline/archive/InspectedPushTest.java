@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -77,6 +78,7 @@ final class InspectedPushTest {
     }
 
     @Test
+    @Tag("slow")
     void realSegmentsWithRecordsOfPgTde_haveTheSameFacts() throws IOException {
         bench.system = new SystemIdentifier(WalFixtures.BASIC_SYSTEM);
         for (String segment : WalFixtures.BASIC) {
@@ -87,6 +89,7 @@ final class InspectedPushTest {
     }
 
     @Test
+    @Tag("slow")
     void madeSegments_haveTheSameFacts_alsoWithRecordsThatAreCutOrDamaged() throws IOException {
         bench.system = new SystemIdentifier(MadeWal.SYSTEM);
         Random random = new Random(SEED);

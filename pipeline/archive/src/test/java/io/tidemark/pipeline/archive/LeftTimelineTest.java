@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -155,6 +156,7 @@ final class LeftTimelineTest {
     }
 
     @Test
+    @Tag("slow")
     void rivalSegments_passWhenTheirServerHasGoneOnToANewTimeline() throws IOException {
         byte[] first = ArchiveBench.segment(SEGMENT, 1);
         byte[] second = ArchiveBench.segment(SEGMENT, 2);

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -131,6 +132,7 @@ final class OptionalPushesTest {
     }
 
     @Test
+    @Tag("slow")
     void anOptionalRepositoryThatHangs_isWaitedForOnce_andSkippedByTheNextSegments() {
         manner = Manner.HANGS;
         bench.deadline = Duration.ofSeconds(16);
@@ -150,6 +152,7 @@ final class OptionalPushesTest {
     }
 
     @Test
+    @Tag("slow")
     void anOptionalRepositoryOnADeadFileServer_isRemembered_andThePushSucceeds() throws IOException {
         manner = Manner.HOLDS_ITS_THREAD;
         bench.deadline = Duration.ofSeconds(16);
@@ -178,6 +181,7 @@ final class OptionalPushesTest {
     }
 
     @Test
+    @Tag("slow")
     void aRepositoryThatStaysAway_isLeftAloneForTwiceAsLong_upToABound() throws IOException {
         Duration pause = Duration.ofMinutes(1);
         for (int failures = 1; failures <= 7; failures++) {
@@ -197,6 +201,7 @@ final class OptionalPushesTest {
      * more.
      */
     @Test
+    @Tag("slow")
     void aRepositoryThatFailsAtOnce_isTriedAtEachSegment() throws IOException {
         manner = Manner.ANSWERS;
         bench.optional("gone", FaultyStore.of(far, Fault.any().fails(new StoreUnavailable("no such directory", null))));

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,7 @@ final class UnreadWalKeysTest {
      */
     @ParameterizedTest
     @CsvSource({"0, AB", "1, B", "2, BC", "3, CD"})
+    @Tag("slow")
     void damagedRange_leavesItsOwnSegmentsAsFound_andStopsNone(int range, String needing) throws IOException {
         server.into(bench).required("a", store);
         Path file = bench.data.resolve("pg_tde/wal_keys");

@@ -39,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -179,6 +180,7 @@ final class WalArchiverTest {
     }
 
     @Test
+    @Tag("slow")
     void sameNameOtherContent_isRefusedAndKeptAsRival() throws IOException {
         byte[] first = ArchiveBench.segment(SEGMENT, 1);
         byte[] second = ArchiveBench.segment(SEGMENT, 2);
@@ -362,6 +364,7 @@ final class WalArchiverTest {
     }
 
     @Test
+    @Tag("slow")
     void foreignObjectAtTheName_doesNotStopArchiving() throws IOException {
         byte[] segment = ArchiveBench.segment(SEGMENT, 1);
         store.plant(OBJECT, new byte[5000]);
@@ -376,6 +379,7 @@ final class WalArchiverTest {
     }
 
     @Test
+    @Tag("slow")
     void objectThatRottedInItsMiddle_doesNotPassForTheSegment() throws IOException {
         byte[] segment = MadeSegment.of(SEGMENT, MIB, SYSTEM, 1).full();
         bench.required("a", store).offer(SEGMENT, segment);
@@ -429,6 +433,7 @@ final class WalArchiverTest {
     }
 
     @Test
+    @Tag("slow")
     void optionalRepository_thatHangs_delaysThePushForAShareOfTheDeadlineOnly() throws IOException {
         bench.deadline = Duration.ofSeconds(16);
         bench.required("a", store)

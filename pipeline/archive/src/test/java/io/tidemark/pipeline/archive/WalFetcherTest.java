@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -181,6 +182,7 @@ final class WalFetcherTest {
     }
 
     @Test
+    @Tag("slow")
     void gapThatIsFilledMeanwhile_isFoundWithinPatience() throws IOException {
         stored(LATER, 3);
         bench.patience = Duration.ofSeconds(30);
@@ -303,6 +305,7 @@ final class WalFetcherTest {
     }
 
     @Test
+    @Tag("slow")
     void foreignObject_isReplacedByTheOneBesideIt() throws IOException {
         store.plant(OBJECT, new byte[5000]);
         stored(SEGMENT, 1);
@@ -322,6 +325,7 @@ final class WalFetcherTest {
     }
 
     @Test
+    @Tag("slow")
     void twoDifferentFilesBesideAForeignObject_areDoubt() throws IOException {
         store.plant(OBJECT, new byte[5000]);
         stored(SEGMENT, 1);

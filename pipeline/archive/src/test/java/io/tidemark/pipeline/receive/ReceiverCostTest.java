@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
@@ -87,6 +88,7 @@ final class ReceiverCostTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void agedRepository_costsFewRequests_alsoWithPiecesThatCannotBeDeleted(CloudSettings.Vendor vendor) {
         open(vendor);
         age();

@@ -49,6 +49,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ final class BackupFaultsTest {
     }
 
     @Test
+    @Tag("slow")
     void run_killedAtAnyPut_isNoBackupAndARerunIsOne() {
         int puts = putsOfAWholeBackup();
         MemoryStore memory = new MemoryStore();
@@ -217,6 +219,7 @@ final class BackupFaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"touched", "longer", "shorter", "gone", "new", "control", "started", "running"})
+    @Tag("slow")
     void run_whoseSourceChanges_failsWithoutManifest(String change) {
         String last = String.format(Locale.ROOT, "pack/%02d", putsOfAWholeBackup() - 2);
         // The last pack is stored after all files were read. A file whose times change before it is read is simply

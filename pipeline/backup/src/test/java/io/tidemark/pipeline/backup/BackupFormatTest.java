@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ final class BackupFormatTest {
     }
 
     @Test
+    @Tag("slow")
     void secondFormat_buildsOnTheFirst_andStoresOnlyWhatHasChanged() throws IOException {
         BackupLabel first = run(BackupFormat.FIRST).header().label();
         for (int round = 0; round < 2; round++) {

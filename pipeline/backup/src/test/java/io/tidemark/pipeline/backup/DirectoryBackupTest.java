@@ -43,6 +43,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ final class DirectoryBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void run_ofAStoppedDirectory_canBeReadBackByteForByte() throws IOException {
         Shelf shelf = bench.shelf();
         bench.cluster.write("log/a.log", bench.cluster.bytes(3_000_001));
@@ -213,6 +215,7 @@ final class DirectoryBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void zeros_areNotStoredWhateverTheirNumber() throws IOException {
         Shelf shelf = bench.shelf();
         try (RandomAccessFile sparse =
@@ -296,6 +299,7 @@ final class DirectoryBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void manifestFacts_findAPathWithoutReadingTheManifest() throws IOException {
         Shelf shelf = bench.shelf();
         for (int i = 0; i < 9_000; i++) {

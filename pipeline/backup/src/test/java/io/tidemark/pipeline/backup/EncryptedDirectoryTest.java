@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ final class EncryptedDirectoryTest {
 
     @ParameterizedTest
     @MethodSource("sets")
+    @Tag("slow")
     void run_storesDecryptedPages_whichEncryptToTheOriginalFiles(TdeSet set) throws IOException {
         EncryptedCluster.lay(bench, set);
 

@@ -64,6 +64,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +126,7 @@ final class EncryptedServerTest {
     @EnumSource(
             value = BackupDefaults.Reading.class,
             names = {"FILES", "CONNECTION"})
+    @Tag("slow")
     void secondBackup_buildsOnTheFirst_andEncryptsToTheSameFiles(BackupDefaults.Reading reading) throws IOException {
         bench.dataDirectory = bench.cluster.root();
         bench.reading = reading;
@@ -401,6 +403,7 @@ final class EncryptedServerTest {
     }
 
     @Test
+    @Tag("slow")
     void run_afterReadingKeysHasFailed_readsThemAgain() {
         TdeFiles files = whole();
         AtomicInteger looks = new AtomicInteger();

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void changedPages_areStored_andNoOthers() throws IOException {
         Shelf shelf = bench.shelf();
         BackupResult full = bench.run();
@@ -79,6 +81,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void fileThatGrowsAndShrinks_isWholeEachTime() throws IOException {
         Shelf shelf = bench.shelf();
         bench.run();
@@ -99,6 +102,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void manyBackupsInARow_withRandomChanges_areWhole_andNoneReadsMuchMoreThanItNeeds() throws IOException {
         Shelf shelf = bench.shelf();
         bench.run();
@@ -122,6 +126,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void manifest_namesOnlyPacksThatItNeeds() throws IOException {
         Shelf shelf = bench.shelf();
         BackupResult full = bench.run();
@@ -155,6 +160,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupThatIsBeingRemoved_isNoParent() {
         Shelf shelf = bench.shelf();
         BackupResult first = bench.run();
@@ -181,6 +187,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupThatLostAPack_isNoParent() {
         MemoryStore store = new MemoryStore();
         Shelf shelf = bench.shelf("local", store, Requirement.REQUIRED);
@@ -196,6 +203,7 @@ final class IncrementalBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupFromBeforeChecksumsWereSwitched_isNoParent() throws IOException {
         bench.shelf();
         bench.cluster.controlWithoutChecksums();

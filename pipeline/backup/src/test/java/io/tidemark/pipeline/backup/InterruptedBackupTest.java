@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The next backup continues one that was interrupted. */
+@Tag("slow")
 final class InterruptedBackupTest {
     private static final StoreUnavailable DOWN = new StoreUnavailable("reset by peer", null);
 

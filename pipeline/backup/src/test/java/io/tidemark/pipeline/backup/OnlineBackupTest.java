@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,7 @@ final class OnlineBackupTest {
 
     @ParameterizedTest
     @ValueSource(ints = {511, 512, 32_768, 1_048_576})
+    @Tag("slow")
     void run_ofAServer_canBeReadBackByteForByte(int messageBytes) throws IOException {
         served.messageBytes = messageBytes;
         served.tablespace(16_400, bench.scratch("ts1"));

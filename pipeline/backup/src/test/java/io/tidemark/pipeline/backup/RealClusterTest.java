@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -52,6 +53,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /** A whole cluster, as a server with pg_tde 2.2.0 streamed it, with the server's own manifest and its encrypted WAL. */
+@Tag("slow")
 final class RealClusterTest {
     private static final Lsn START = Lsn.parse("0/F00028");
     private static final Lsn STOP = Lsn.parse("0/F00120");

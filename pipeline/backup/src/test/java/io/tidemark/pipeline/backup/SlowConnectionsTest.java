@@ -21,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import reactor.core.publisher.Sinks;
 final class SlowConnectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 4, 8})
+    @Tag("slow")
     void throughput_growsWithTheConnections(int uploads, @TempDir Path scratch) throws IOException {
         try (BackupBench bench = new BackupBench(scratch)) {
             bench.cluster.relation("base/5/20000", 0, 16 * 128);

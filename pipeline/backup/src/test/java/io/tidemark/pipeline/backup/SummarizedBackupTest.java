@@ -37,6 +37,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,6 +99,7 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void onlyNamedPagesAndTheFirstChunk_areRead_throughSeveralBackups(BackupFormat format) throws IOException {
         bench.settings = bench.settings.in(format);
         byte[] expected = content(run(), TABLE);
@@ -137,6 +139,7 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @CsvSource({"350, 512", "350, 700", "350, 350", "0, 512", "4294967295, 700"})
+    @Tag("slow")
     void pagesFromTheLimitOn_andNewOnes_areRead(long limit, int pagesNow) throws IOException {
         byte[] before = content(run(), TABLE);
         bench.cluster.relation(TABLE, 0, pagesNow);
@@ -174,6 +177,7 @@ final class SummarizedBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void mapsAndNewFiles_andFilesThatHadABadPage_areReadWhole() throws IOException {
         List<String> files = List.of(TABLE + "_vm", TABLE + "_fsm", TABLE, "base/5/20001");
         for (String file : files.subList(0, 2)) {
@@ -227,6 +231,7 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "lost"})
+    @Tag("slow")
     void encryptedFile_isPutTogether_onlyWhileItsKeyIsThere(String key) throws IOException {
         EncryptedCluster encrypted = EncryptedCluster.lay(bench, TdeSet.bundled("basic"));
         served.keys = new TdeDirectory(bench.cluster.root(), Schedulers.boundedElastic());
@@ -282,6 +287,7 @@ final class SummarizedBackupTest {
                 "limits.memory",
                 "over the connection"
             })
+    @Tag("slow")
     void anyDoubt_makesTheBackupCompare_andSayWhy(String why) throws IOException {
         bench.changes = why.equals("taken without summaries") ? BackupDefaults.Changes.COMPARE : bench.changes;
         run();

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ final class HostileWalTest {
             .toList();
 
     @Test
+    @Tag("slow")
     void damagedSegments_endAtTheDamageAtTheLatest() {
         Random random = new Random(SEED);
         System.out.println("seed " + SEED + ", " + ROUNDS + " damaged segments");
@@ -74,6 +76,7 @@ final class HostileWalTest {
     }
 
     @Test
+    @Tag("slow")
     void recordsWithARightCrcAndWrongContent_areReadWithoutFailing() {
         Random random = new Random(SEED);
         for (int round = 0; round < ROUNDS * 5; round++) {

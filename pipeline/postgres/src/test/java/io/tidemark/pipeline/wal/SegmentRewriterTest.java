@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ final class SegmentRewriterTest {
 
     @ParameterizedTest
     @EnumSource(TdeRecordSample.class)
+    @Tag("slow")
     void recordAtEveryPlaceAcrossSegments_isRewrittenWithoutTheOtherSegment(TdeRecordSample sample) {
         for (int before = 0; before <= sample.recordBytes() + 24; before += 8) {
             MadeWal made = sample.before(MIB, before);
@@ -50,6 +52,7 @@ final class SegmentRewriterTest {
     }
 
     @Test
+    @Tag("slow")
     void otherProvider_isWritten_unlessItsRecordIsCutTooEarly() {
         TdeRecordSample sample = TdeRecordSample.WRITE_PROVIDER;
         for (int before = 0; before <= sample.recordBytes() + 24; before += 8) {

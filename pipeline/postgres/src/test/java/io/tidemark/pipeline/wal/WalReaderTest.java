@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ final class WalReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void madeWal_ofEveryVersionBlockSizeAndSegmentSize_isReadWhole() {
         Random random = new Random(SEED);
         for (int major = 15; major <= 18; major++) {

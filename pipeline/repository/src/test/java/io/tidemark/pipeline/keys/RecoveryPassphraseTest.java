@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Schedulers;
@@ -52,6 +53,7 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
+    @Tag("slow")
     void passphraseFile_asAnyEditorSavesIt_opensTheKeyOfTheTypedPassphrase() throws Exception {
         Path key = sealed(TYPED);
         for (String saved : List.of(TYPED, TYPED + "\n", TYPED + "\r\n", BOM + TYPED, TYPED + "\n\n", "\n" + TYPED)) {
@@ -61,6 +63,7 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
+    @Tag("slow")
     void keyThatWasSealedWithInvisibleCharacters_opensWithItsOldFileAndFromPaper() throws Exception {
         for (String old : List.of(TYPED + "\r", BOM + TYPED, BOM + TYPED + "\r", TYPED + "\n", TYPED + " ")) {
             Path key = sealed(old);
@@ -81,6 +84,7 @@ final class RecoveryPassphraseTest {
     }
 
     @Test
+    @Tag("slow")
     void wrongPassphrase_isReportedWithoutQuotingIt() throws Exception {
         Path key = sealed("another");
         SecretReference passphrase = new SecretReference.OfFile(secret("passphrase", (TYPED + "\n").getBytes(UTF_8)));

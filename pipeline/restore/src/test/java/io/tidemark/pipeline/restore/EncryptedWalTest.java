@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,6 +173,7 @@ final class EncryptedWalTest {
 
     /** The WAL in the backup is encrypted with the new key, and each run makes another key. */
     @Test
+    @Tag("slow")
     void ownWal_isEncryptedWithANewKeyInEachRun() throws IOException {
         TdeOrigin origin = withOwnWal();
         KeySources sources = TdeOrigin.sources(origin.ring(), Map.of());
@@ -238,6 +240,7 @@ final class EncryptedWalTest {
     @EnumSource(
             value = FileState.class,
             names = {"OPENED", "AS_FOUND"})
+    @Tag("slow")
     void ownWal_behindTheLastRecord_isZeros(FileState state) throws IOException {
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);
         long needed = made.record(0, 0x20, new byte[300]).value();
@@ -277,6 +280,7 @@ final class EncryptedWalTest {
     /** archive-get rewrites only the WAL that it fetches, and this WAL lies in the backup. */
     @ParameterizedTest
     @CsvSource({"OPENED, AS_ON_ORIGIN", "AS_FOUND, AS_ON_ORIGIN", "OPENED, PLAIN"})
+    @Tag("slow")
     void ownWal_underAnotherPrincipalKey_hasNothingThatUndoesThat(FileState state, KeyChoice.Wal lying)
             throws IOException {
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);

@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -253,6 +254,7 @@ final class InsiderTest {
                 "[[null,1]",
                 "{}"
             })
+    @Tag("slow")
     void malformedLayout_isRefused(String chunks) {
         TestBackup backup = sound();
         backup.add(backup.stored("base/5/victim", 1, backup.chunk(layout(chunks))));
@@ -273,6 +275,7 @@ final class InsiderTest {
     }
 
     @Test
+    @Tag("slow")
     void line_thatIsOverlong_isRefused() {
         byte[] endless = new byte[(64 << 20) + 1];
         java.util.Arrays.fill(endless, (byte) 'x');

@@ -20,10 +20,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 
 /** How many requests a restore sends for many small files. */
+@Tag("slow")
 final class ManyFilesTest {
     private static final int FILES = 100_000;
 

@@ -33,6 +33,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -153,6 +154,7 @@ final class OldWalTest {
     }
 
     @Test
+    @Tag("slow")
     void damagedByte_isRefused_unlessTheTargetComesBeforeIt() throws IOException {
         Lsn sound = wal.commit(701, TWO.plusSeconds(20));
         Lsn damaged = wal.commit(702, TWO.plusSeconds(30));
@@ -259,6 +261,7 @@ final class OldWalTest {
     }
 
     @Test
+    @Tag("slow")
     void walDiskThatIsNotMounted_isRefused() throws IOException {
         leave(1);
         Files.move(data.resolve("pg_wal"), scratch.resolve("elsewhere"));

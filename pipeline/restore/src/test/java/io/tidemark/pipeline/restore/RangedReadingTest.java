@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ final class RangedReadingTest {
     /** The file has twelve chunks of 1 MiB. They cannot be compressed, so each takes a little more than 1 MiB. */
     @ParameterizedTest
     @CsvSource({"4, 3, 4", "4, 1, 4", "64, 8, 1", "1, 5, 12"})
+    @Tag("slow")
     void largeFile_isReadInRangesOfTheSizeSoManyAtOnce(int rangeMib, int parallel, int ranges) throws Exception {
         byte[] content = RandomContent.random(12 * MIB, 5);
         TestBackup.ofDirectory(HEADER).file("base/5/1", content).store(repository);

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ final class RepositoryFailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void repositoryDiesAtAnyPoint_sameBackupInAnother_thatOneCompletesIt() throws IOException {
         small(NEW).store(paris);
         small(NEW).store(oslo);
@@ -142,6 +144,7 @@ final class RepositoryFailoverTest {
      * directory nor outside.
      */
     @Test
+    @Tag("slow")
     void repositoryDiesAtAnyPoint_anotherBackupInAnother_itsOwnPlanReplacesWhatWasWritten() throws IOException {
         Path onlyNew = Files.createDirectory(scratch.resolve("only-new"));
         small(NEW)

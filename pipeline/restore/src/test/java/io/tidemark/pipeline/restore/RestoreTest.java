@@ -42,6 +42,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -376,6 +377,7 @@ final class RestoreTest {
     }
 
     @Test
+    @Tag("slow")
     void restoreThatFailsAnywhere_cannotBeStartedAndCompletesWhenRunAgain() throws IOException {
         withOwnWal(TestBackup.ofDirectory(STOPPED))
                 .file("base/5/9", RandomContent.random(100_000, 3))

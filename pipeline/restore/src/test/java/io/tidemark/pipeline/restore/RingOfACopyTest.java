@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ final class RingOfACopyTest {
     /** The ring was copied before the keys were changed. The key files in the backup already need the new keys. */
     @ParameterizedTest
     @ValueSource(strings = {"keyring.per", "TARGET/keyring.per"})
+    @Tag("slow")
     void ringThatIsOlderThanTheKeys_getsThoseThatTheServerWillAskFor(String path) throws IOException {
         byte[] old = Arrays.copyOf(ring, RECORD);
         store(path.replace("TARGET", bench.target().toString()), old);
@@ -122,6 +124,7 @@ final class RingOfACopyTest {
 
     /** Replay asks for this key in the middle of the recovery. */
     @Test
+    @Tag("slow")
     void keyThatTheWalChangesTo_isAddedToo() throws IOException {
         store(RING, ring);
         byte[] later = TdeBench.record("of next year", RandomContent.random(32, 7));
@@ -142,6 +145,7 @@ final class RingOfACopyTest {
     }
 
     @Test
+    @Tag("slow")
     void keyThatIsNowhere_isRefusedBeforeAnythingIsWritten() throws IOException {
         byte[] withoutTheLast = Arrays.copyOf(ring, ring.length - RECORD);
         store(RING, withoutTheLast);

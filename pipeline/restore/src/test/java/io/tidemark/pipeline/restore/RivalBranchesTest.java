@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,6 +136,7 @@ final class RivalBranchesTest {
     }
 
     @Test
+    @Tag("slow")
     void rivalBranch_endsWithItsOwnLastSegment_andTheCopyIsToldSo() throws IOException {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -170,6 +172,7 @@ final class RivalBranchesTest {
     }
 
     @Test
+    @Tag("slow")
     void branchWithAHole_isRefusedAndTheSegmentIsNamed() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 3);
@@ -182,6 +185,7 @@ final class RivalBranchesTest {
     }
 
     @Test
+    @Tag("slow")
     void timelineThatGoesOnFromTheRivals_isRestoredAlongThem_withoutAQuestion() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -199,6 +203,7 @@ final class RivalBranchesTest {
 
     /** Files of one branch with WAL of the other would give a cluster that never existed. */
     @Test
+    @Tag("slow")
     void backupOfAnotherBranch_isNotUsed() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -214,6 +219,7 @@ final class RivalBranchesTest {
 
     /** The newest backup is of a server that does not exist any more. The WAL of the running server was refused. */
     @Test
+    @Tag("slow")
     void rivalsFromBeforeTheBackup_stopTheRestore_whereTheyAreTheNewestThatCame() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 3);
@@ -249,6 +255,7 @@ final class RivalBranchesTest {
 
     /** While the new timeline has no file for a position, recovery reads the segment of the older timeline. */
     @Test
+    @Tag("slow")
     void timelineWithoutWalYet_goesOnFromTheBranchThatHasItsBeginning_orFromNone() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -316,6 +323,7 @@ final class RivalBranchesTest {
      * same in both.
      */
     @Test
+    @Tag("slow")
     void repositoriesThatDisagree_bothHaveTheBranch() {
         TestRepository other = new TestRepository();
         wal.first().store(repository, 1, 1, 4);

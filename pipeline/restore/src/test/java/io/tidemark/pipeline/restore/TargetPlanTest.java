@@ -22,6 +22,7 @@ import io.tidemark.pipeline.restore.request.ServerSetting;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ final class TargetPlanTest {
     }
 
     @Test
+    @Tag("slow")
     void pause_warnsThatLockedTablesAnswerNobody_andSaysWhatEndsThat() {
         RestorePlan plan = plan(Action.PAUSE);
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ranges and the number of entries ({@code DamagedKeyFilesTest} in the module crypto lists the bytes). So the checks of the
  * decrypted data must find such damage.
  */
+@Tag("slow")
 final class TdeDamagedKeysTest {
     private static final long SEED = 20261218;
     private static final int EFFORT = Integer.getInteger("tidemark.effort", 1);

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,6 +331,7 @@ final class ArchiveLineTest {
 
     /** The backlog has 10 000 files, and 100 000 with {@code -Dtidemark.effort=10}. */
     @Test
+    @Tag("slow")
     void backlog_isListedOnce_andStoredInItsOrder() throws IOException {
         int backlog = 10_000 * Math.min(10, Integer.getInteger("tidemark.effort", 1));
         List<String> names = IntStream.rangeClosed(1, backlog)

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ final class ReadBackShareTest {
 
     @ParameterizedTest
     @ValueSource(ints = {6, 24, 7 * 24, 9 * 24, 20 * 24, 30 * 24})
+    @Tag("slow")
     void everyPack_isSeenWithinThirtyDays_whateverTheHoursBetweenBackups(int mostHours) {
         Random random = new Random(mostHours);
         Map<Pack, Instant> seen = new HashMap<>();

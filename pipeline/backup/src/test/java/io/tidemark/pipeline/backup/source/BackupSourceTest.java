@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -336,6 +337,7 @@ final class BackupSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pg_tde/wal_keys", "pg_tde/5_keys", "pg_tde/1663_keys"})
+    @Tag("slow")
     void run_whereAKeyFileOfPgTdeIsDamaged_isStoredAndNamesIt(String keys) throws IOException {
         bench.cluster.write("pg_tde/1664_providers", new byte[0]);
         assertThat(paths(bench.run())).contains("pg_tde/1664_providers");

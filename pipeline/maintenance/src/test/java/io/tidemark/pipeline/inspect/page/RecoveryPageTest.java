@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
@@ -115,6 +116,7 @@ final class RecoveryPageTest {
     }
 
     @Test
+    @Tag("slow")
     void mapOfManyYears_staysReadableAndSmall() throws Exception {
         String text = RecoveryPage.file(List.of(SampleMap.ofYears()));
         Document page = parsed(text);
@@ -138,6 +140,7 @@ final class RecoveryPageTest {
     }
 
     @Test
+    @Tag("slow")
     void failedRehearsal_isShownWithItsAge_andItsProblemStaysText() {
         RecoveryMap map = SampleMap.ofYears().map();
         Instant end = map.at().minusSeconds(3 * 3600);

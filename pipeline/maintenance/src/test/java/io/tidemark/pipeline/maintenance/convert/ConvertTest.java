@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ final class ConvertTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    @Tag("slow")
     void segmentsOfAnOutage_getTheirNormalForm_whenTheKeyIsBack(TdeServer server) throws IOException {
         pushWithoutKey(server, server.raw().keySet().toArray(String[]::new));
         server.giveKey(bench);
@@ -277,6 +279,7 @@ final class ConvertTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentOfAnOutage_isReadWithTheKeysOfALaterCapture() throws IOException {
         pushWithoutKey(server, FIRST);
         server.giveKey(bench);

@@ -20,12 +20,14 @@ import io.tidemark.pipeline.maintenance.retention.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs two expiries, a backup, a copy and a recovery at the same time, in an order that a seed decides. None of them may miss
  * an object that it needs.
  */
+@Tag("slow")
 final class RaceTest {
     private static final Duration WEEK = Duration.ofDays(7);
     private static final int ROUNDS = Math.max(10, 2 * Integer.getInteger("tidemark.effort", 1));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Schedulers;
@@ -40,6 +41,7 @@ class RecoveryKeyPairTest {
     }
 
     @Test
+    @Tag("slow")
     void make_withPassphrase_writesAnEncryptedPrivateHalf() throws IOException {
         char[] passphrase = "correct horse".toCharArray();
 

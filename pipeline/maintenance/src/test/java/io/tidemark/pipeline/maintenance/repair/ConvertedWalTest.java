@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -68,6 +69,7 @@ final class ConvertedWalTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentsAsFound_goADayAfterTheyWereComparedWithTheirNormalForm() {
         convert();
         List<String> before = normalNames();
@@ -90,6 +92,7 @@ final class ConvertedWalTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentsWithoutANormalForm_stay() {
         List<String> before = store.names();
 
@@ -133,6 +136,7 @@ final class ConvertedWalTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentThatNobodyCanOpenNow_stays() throws IOException {
         convert();
         repair(Duration.ZERO, RunMode.APPLY);

@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -42,6 +43,7 @@ final class ManySegmentsTest {
     private final CountingBucket bucket = new CountingBucket(fixture.store);
 
     @Test
+    @Tag("slow")
     void dailyBackups_lockEachSegmentOnceAWeek_andNoLockIsTooShort() {
         List<ObjectName> names = names(SEGMENTS);
         int cheapDays = 0;
@@ -76,6 +78,7 @@ final class ManySegmentsTest {
     }
 
     @Test
+    @Tag("slow")
     void deletion_takesOneRequestForAThousand_andGoesOneByOneWhereOneIsRefused() {
         List<ObjectName> names = names(SEGMENTS);
         names.forEach(name -> fixture.store.plant(name.value(), new byte[1]));

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -303,6 +304,7 @@ final class RetentionPolicyTest {
      * still be recovered with it.
      */
     @Test
+    @Tag("slow")
     void windows_ofClustersWithFailoversRecoveriesAndUpgrades_loseNoMoment() {
         for (int seed = 0; seed < 8 * Integer.getInteger("tidemark.effort", 1); seed++) {
             Random random = new Random(seed);

@@ -20,10 +20,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the model with an oracle that looks at every single segment. */
+@Tag("slow")
 final class RandomInventoryTest {
     static LongStream seeds() {
         return LongStream.range(0, 50);

@@ -29,13 +29,12 @@ import reactor.core.publisher.Flux;
 final class ListedMetadataTest {
     private final TestRepository repository = new TestRepository();
     private final List<ObjectName> read = new CopyOnWriteArrayList<>();
-    private final SealedObjects objects = repository
-            .objects(new ForwardingStore(repository.store()) {
-                @Override
-                public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
-                    return super.get(name, range).doOnSubscribe(any -> read.add(name));
-                }
-            });
+    private final SealedObjects objects = repository.objects(new ForwardingStore(repository.store()) {
+        @Override
+        public Flux<ByteBuf> get(ObjectName name, ByteRange range) {
+            return super.get(name, range).doOnSubscribe(any -> read.add(name));
+        }
+    });
 
     @BeforeEach
     void archive() {

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -203,6 +204,7 @@ final class RowSearchTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 16, 24, 32, 40, 48, 64, 72, 80, 88, 96, 104})
+    @Tag("slow")
     void deleteAndCommitAtTheEndOfASegment_areFound(int room) {
         Lsn end = segment(2).start(MadeArchive.SIZE);
         while (end.distanceFrom(wal.position()) > 4000) {

@@ -32,6 +32,7 @@ import java.util.HexFormat;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -146,6 +147,7 @@ final class SealedObjectsTest {
     }
 
     @Test
+    @Tag("slow")
     void everyCutAndFlip_ofASmallObject_isSeen() {
         put(objects(store, first), "small".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
         byte[] sealed = store.content(NAME.value());

@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
@@ -80,6 +81,7 @@ class KeyWaiterTest {
     }
 
     @Test
+    @Tag("slow")
     void give_duringCancelAndRequest_deliversOrClosesTheKey() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(3);
         CyclicBarrier start = new CyclicBarrier(3);

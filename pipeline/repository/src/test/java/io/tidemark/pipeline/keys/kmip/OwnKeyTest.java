@@ -26,6 +26,7 @@ import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,6 +275,7 @@ final class OwnKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void create_severalAtOnce_leaveOneKeyOrFail() {
         Kms server = kms(Dialect.COSMIAN);
         for (int round = 0; round < 10; round++) {

@@ -43,6 +43,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentsOfAnOutage_areOnTheWay_withTheKeysThatTheRepositoryKeeps() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -93,6 +95,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentsOfAnOutage_areOnTheWay_whenThePrincipalKeyIsBack() {
         stored(TdeOrigin.Keys.LEFT_OUT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -104,6 +107,7 @@ final class WalAsFoundTest {
 
     /** No later segment shows that there is more WAL. The restore must not end before this one. */
     @Test
+    @Tag("slow")
     void latest_goesThroughTheLastSegment_thatIsStoredAsFoundToo() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -116,6 +120,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void keyThatIsStillAway_refusesTheRestore_beforeAnythingIsWritten() {
         stored(TdeOrigin.Keys.LEFT_OUT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(OUTAGE));
@@ -132,6 +137,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentBehindTheTarget_needsNoKey() {
         stored(TdeOrigin.Keys.KEPT);
         Capture gone = new Capture(new Node("db9-000000"), capture.capture());
@@ -149,6 +155,7 @@ final class WalAsFoundTest {
 
     /** If the keys of one server are lost, the segment of the other server has the same WAL. */
     @Test
+    @Tag("slow")
     void segmentOfTwoServers_needsTheKeysOfOne() {
         stored(TdeOrigin.Keys.KEPT);
         Capture gone = new Capture(new Node("db0-000000"), capture.capture());
@@ -159,6 +166,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void keysThatOpenSomethingElse_refuseTheRestore() {
         stored(TdeOrigin.Keys.KEPT);
         bench.repository.walAsFound(OUTAGE, capture, encrypted(Wal.segment(1, 7)));
@@ -201,6 +209,7 @@ final class WalAsFoundTest {
      * names there.
      */
     @Test
+    @Tag("slow")
     void namesThatNoSegmentOfTheClusterHas_areLeftOut() {
         stored(TdeOrigin.Keys.KEPT);
         WalSegmentName odd = WalSegmentName.parse("000000010000000000000100");
@@ -215,6 +224,7 @@ final class WalAsFoundTest {
 
     /** WAL encryption was switched on after the backup. The only segment that shows it is still encrypted. */
     @Test
+    @Tag("slow")
     void segmentAsFound_showsThatTheOriginEncryptsItsWal() {
         byte[] header = Arrays.copyOf(TdeSet.bundled("basic").keyFile("wal_keys"), PrincipalKeyHeader.BYTES);
         Capture before =
@@ -229,6 +239,7 @@ final class WalAsFoundTest {
 
     /** Replay asks for this key, and stops half-way if it is missing. */
     @Test
+    @Tag("slow")
     void keyThatWasChangedDuringTheOutage_isInThePlan() {
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);
         made.record(0, 0x20, new byte[300]);
@@ -249,6 +260,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void targetInASegmentAsFound_isLookedUpThere() {
         Instant time = Instant.parse("2026-11-27T02:01:00Z");
         MadeWal made = MadeWal.of(Wal.SIZE.bytes(), 8192, 17);
@@ -289,6 +301,7 @@ final class WalAsFoundTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentThatOpensAndIsDamagedFurtherOn_refusesAnotherPrincipalKey() {
         stored(TdeOrigin.Keys.KEPT);
         byte[] wal = MadeSegment.of(OUTAGE.toString(), Wal.SIZE.bytes(), Backups.SYSTEM.value(), 1)

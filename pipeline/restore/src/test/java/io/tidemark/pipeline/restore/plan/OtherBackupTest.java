@@ -27,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,7 @@ final class OtherBackupTest {
 
     /** The second run fails at each of its steps in turn. The third run completes the restore. */
     @Test
+    @Tag("slow")
     void takeoverThatIsInterruptedItself_isCompletedByTheNextRun() {
         for (int n = 1; n < 12; n++) {
             target = target.resolveSibling("data" + n);

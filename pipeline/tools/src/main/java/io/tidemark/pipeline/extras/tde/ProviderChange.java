@@ -8,6 +8,7 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.ProviderFile.FileOptions;
 import io.tidemark.crypto.tde.keys.ProviderFile.Provider;
+import io.tidemark.crypto.tde.keys.ProviderFile.Type;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -44,7 +45,7 @@ public record ProviderChange(
      * @param type null to keep the present type
      * @param options by pg_tde's names. Other options keep their values, unless the type changes
      */
-    public record Request(long owner, String name, ProviderFile.@Nullable Type type, Map<String, String> options) {
+    public record Request(long owner, String name, @Nullable Type type, Map<String, String> options) {
         public Request {
             options = Map.copyOf(options);
         }

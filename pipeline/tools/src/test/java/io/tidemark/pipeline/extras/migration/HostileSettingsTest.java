@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ final class HostileSettingsTest {
 
     /** Input on which a careless parser would recurse deeply, or start again at each character. */
     @Test
+    @Tag("slow")
     void longRepetitions_areReadWithoutRecursion() throws IOException {
         for (String unit : List.of(
                 "[",

@@ -34,6 +34,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +165,7 @@ final class WrappersTest {
                 "test -p %p",
                 "head -c 8192 %p > ARCHIVE/head; cat %p > ARCHIVE/%f"
             })
+    @Tag("slow")
     void archiveCommandThatHasNotReadAll_isNeverBelieved(String command) {
         Throwable thrown = catchThrowable(() -> archive(command, Plaintext.IN_A_PIPE));
 
@@ -196,6 +198,7 @@ final class WrappersTest {
     }
 
     @Test
+    @Tag("slow")
     void segmentWithADamagedRecord_isArchivedAndRestored_withAnAlarmEach() throws IOException {
         encrypted[700_000] ^= 1;
         Files.write(segment, encrypted);
