@@ -165,7 +165,9 @@
         <executions>
           <execution>
             <id>test-jar</id>
-            <phase>none</phase>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
           </execution>
         </executions>
       </plugin>

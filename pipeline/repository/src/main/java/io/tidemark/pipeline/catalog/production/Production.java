@@ -170,7 +170,8 @@ public record Production(List<SystemLife> systems, @Nullable SystemLife current,
         return current != null
                         && current.stored() == null
                         && current.confirmed().isEmpty()
-                ? "after a major upgrade, run `tidemark init --new-system` and `tidemark backup`"
+                ? "after a major upgrade, run `tidemark setup --new-system`; or, if data-directory names the new cluster,"
+                        + " `tidemark init --new-system` and `tidemark backup`"
                 : "run `tidemark backup`";
     }
 
