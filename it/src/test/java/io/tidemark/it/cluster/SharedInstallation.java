@@ -98,6 +98,7 @@ final class SharedInstallation implements AutoCloseable {
         Path script = installed.launcher().resolveSibling("tidemark-class-data");
         try {
             Files.copy(ROOT.resolve("deploy/bin/tidemark-class-data"), script, StandardCopyOption.COPY_ATTRIBUTES);
+            borrowClassList(script.resolveSibling("../lib").normalize());
             ProcessBuilder made = new ProcessBuilder(
                     script.toString(),
                     ROOT.resolve("it/src/test/resources/frozen").toString());
@@ -114,6 +115,26 @@ final class SharedInstallation implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
+        }
+    }
+
+    /**
+     * The build has made its list of classes for the newest Java, which need not be the one that runs the tests. That list is nearly the
+     * same, and spares the training. The lines about Java's own internals are left out, because other versions cannot read them.
+     */
+    private static void borrowClassList(Path lib) throws IOException {
+        Path own = lib.resolve("tidemark-" + System.getProperty("java.version") + ".classes");
+        try (Stream<Path> files = Files.list(lib)) {
+            Path other = files.filter(file -> file.toString().endsWith(".classes"))
+                    .findFirst()
+                    .orElse(null);
+            if (other != null && !Files.exists(own)) {
+                Files.write(
+                        own,
+                        Files.readAllLines(other).stream()
+                                .filter(line -> !line.startsWith("@") || line.startsWith("@lambda-proxy"))
+                                .toList());
+            }
         }
     }
 
