@@ -22,7 +22,6 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -45,7 +44,7 @@ final class MutatedResponsesTest {
             .toList();
 
     @Test
-    @Tag("slow")
+    @org.junit.jupiter.api.Tag("slow")
     void aMutatedAnswer_endsInATypedErrorOrInWhatTheSecondDecoderReadsToo() {
         answers.forEach(answer -> ResponseTarget.fuzzerTestOneInput(answer.response()));
         for (int round = 0; round < ROUNDS; round++) {

@@ -231,8 +231,7 @@ public final class SegmentCheck {
             }
             return;
         }
-        if (extent == Extent.PARTIAL
-                && (header.magic() != magic || !header.address().equals(address))) {
+        if (extent == Extent.PARTIAL && !isOwnPage(header, address)) {
             unwritten = true;
             return;
         }
@@ -241,6 +240,13 @@ public final class SegmentCheck {
         }
         checkShortHeader(header, address);
         walk(header);
+    }
+
+    /** An old page of a recycled file may even have the right address, if it was written on a timeline that was abandoned. */
+    private boolean isOwnPage(WalPageHeader header, Lsn address) {
+        return header.magic() == magic
+                && header.address().equals(address)
+                && timelines.objection(header.timeline(), address, "") == null;
     }
 
     /** Checks a page of a newer server. Zeros may follow records in an unknown format, but nothing may follow the zeros. */

@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SegmentCheckTest {
     private static final int MIB = 1 << 20;
@@ -216,6 +218,21 @@ final class SegmentCheckTest {
             check.feed(ByteBuffer.wrap(partial));
             assertThat(check.finish().segmentSize().bytes()).isEqualTo(MIB);
         }
+    }
+
+    /** After a restore to an earlier time, a recycled file may have the same positions on an abandoned timeline. Archiving must go on. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void partialSegment_endsAtAnOldPageWithTheSameAddressOnAnotherTimeline(int timeline) {
+        byte[] recycled = made(SEED).full();
+        for (int page = 40; page < MIB / 8192; page++) {
+            recycled[page * 8192 + 4] = (byte) timeline;
+        }
+        SegmentCheck check = newCheck(NAME, Extent.PARTIAL, SYSTEM);
+
+        check.feed(ByteBuffer.wrap(recycled));
+
+        assertThat(check.finish().badRecords()).isEmpty();
     }
 
     @Test
