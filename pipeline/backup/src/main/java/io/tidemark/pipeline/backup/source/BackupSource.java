@@ -17,6 +17,10 @@ import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +32,9 @@ import java.util.function.Consumer;
  * @param keys all keys of pg_tde in the directory; lent
  */
 public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys) {
+    /** The kernel takes the times of files from a clock that it sets at least a hundred times a second. */
+    private static final Duration LAG_OF_FILE_TIMES = Duration.ofMillis(10);
+
     public static BackupSource of(DataDirectory directory, SeenKeys keys) throws IOException {
         return new BackupSource(directory, WalSpan.of(directory.control(), directory.wal(), keys), keys);
     }
@@ -48,7 +55,7 @@ public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys) 
 
     /**
      * Returns the manifest's header. Nothing happened in a stopped cluster after its last checkpoint, so start and stop both
-     * have the time of that checkpoint.
+     * lie in the second of that checkpoint.
      */
     public Header header(BackupLabel label, Node node) {
         PgControl control = directory.control();
@@ -62,10 +69,28 @@ public record BackupSource(DataDirectory directory, WalSpan wal, SeenKeys keys) 
                 control.timeline(),
                 wal.redo(),
                 new WalPoint(wal.redo(), control.checkpointTime()),
-                new WalPoint(wal.stop(), control.checkpointTime()),
+                new WalPoint(wal.stop(), stopTime()),
                 null,
                 null,
                 directory.stat().permissions());
+    }
+
+    /**
+     * Returns a time that no commit in the directory is later than. pg_control has the checkpoint's time in whole seconds, and commits may
+     * lie in the same second. The server wrote the file after them, so the file's own time is more exact, unless it was copied since.
+     */
+    private Instant stopTime() {
+        Instant second = directory.control().checkpointTime();
+        Instant endOfSecond = second.plusSeconds(1).minus(1, ChronoUnit.MICROS);
+        try {
+            Instant written = Files.getLastModifiedTime(directory.root().resolve(PgControl.PATH))
+                    .toInstant()
+                    .plus(LAG_OF_FILE_TIMES)
+                    .truncatedTo(ChronoUnit.MICROS);
+            return written.isAfter(second) && written.isBefore(endOfSecond) ? written : endOfSecond;
+        } catch (IOException unknown) {
+            return endOfSecond;
+        }
     }
 
     List<Tablespace> tablespaces() {

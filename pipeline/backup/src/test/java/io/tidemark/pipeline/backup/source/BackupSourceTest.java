@@ -20,10 +20,14 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +53,17 @@ final class BackupSourceTest {
     @AfterEach
     void close() {
         bench.close();
+    }
+
+    /** A restore to a time before the stop must take an earlier backup, because this one may have later commits. */
+    @ParameterizedTest
+    @CsvSource({"300, 310000", "995, 999999", "86400000, 999999", "-5000, 999999"})
+    void run_stopsAfterEveryCommitInTheSecondOfTheShutdown(long writtenMillis, long stopMicros) throws IOException {
+        Path root = bench.cluster.root();
+        Instant second = PgControl.read(root).checkpointTime();
+        Files.setLastModifiedTime(root.resolve(PgControl.PATH), FileTime.from(second.plusMillis(writtenMillis)));
+
+        assertThat(bench.run().header().stop().time()).isEqualTo(second.plus(stopMicros, ChronoUnit.MICROS));
     }
 
     @Test
