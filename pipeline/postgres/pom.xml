@@ -9,6 +9,9 @@
   </parent>
   <artifactId>postgres</artifactId>
   <name>Tidemark: PostgreSQL's protocol, files and WAL</name>
+  <properties>
+    <unit.forks>2</unit.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.tidemark</groupId>

@@ -108,7 +108,7 @@ final class DirectoryBackupTest {
         assertThat(header.stop().lsn())
                 .as("behind the checkpoint's 114 bytes, aligned to 8")
                 .hasToString("0/11000A0");
-        assertThat(header.stop().time()).hasToString("2026-11-27T01:59:50Z");
+        assertThat(header.stop().time()).hasToString("2026-11-27T01:59:50.999999Z");
         assertThat(header.directoryMode()).hasToString("0700");
     }
 
