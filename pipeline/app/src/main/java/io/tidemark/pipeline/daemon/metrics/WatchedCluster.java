@@ -8,7 +8,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.SystemInUse;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +51,7 @@ public record WatchedCluster(
                 .map(cluster -> new WatchedCluster(
                         cluster.name(),
                         cluster.dataDirectory(),
-                        () -> Optional.ofNullable(SystemInUse.of(context, cluster)),
+                        () -> Optional.ofNullable(DataDirectorySystem.inUse(context, cluster)),
                         now -> BackupAge.allowed(cluster, now),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->

@@ -11,7 +11,7 @@ import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.SystemInUse;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
@@ -62,7 +62,7 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
         ExpiryReport report = Expiry.run(
                 repository,
                 books::infoToChange,
-                SystemInUse.of(context, cluster),
+                DataDirectorySystem.inUse(context, cluster),
                 policy(repository.name()),
                 writer(context),
                 mode);

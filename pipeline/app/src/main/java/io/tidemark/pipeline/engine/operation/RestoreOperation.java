@@ -15,7 +15,7 @@ import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.SystemInUse;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -129,7 +129,7 @@ public final class RestoreOperation implements AutoCloseable {
     private @Nullable LocalSystem localSystem() {
         return stranger == SystemChoice.Stranger.IGNORED
                 ? LocalSystem.in(cluster.dataDirectory())
-                : SystemInUse.of(context, cluster);
+                : DataDirectorySystem.inUse(context, cluster);
     }
 
     /** Returns the request with a turning point as its target. The server is promoted, because a paused one would keep the locks of that transaction. */

@@ -19,7 +19,7 @@ import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.SystemInUse;
+import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.LogEvent;
@@ -97,7 +97,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
     }
 
     private @Nullable LocalSystem local() {
-        return context.asOf().isPresent() ? null : SystemInUse.of(context, cluster);
+        return context.asOf().isPresent() ? null : DataDirectorySystem.inUse(context, cluster);
     }
 
     /** @param lives gets those of this repository */
