@@ -26,6 +26,8 @@ final class History {
     private final Map<String, List<String>> holds = new LinkedHashMap<>();
     private Era era;
     private boolean wasRolledBack;
+    private boolean keyWasLost;
+    private boolean keysAreAway;
     private String lastPlan = "";
 
     /** @param log gets a line for each step, commit and command */
@@ -127,6 +129,23 @@ final class History {
     /** The repositories that must keep each held backup, by label. */
     Map<String, List<String>> holds() {
         return holds;
+    }
+
+    void keyWasLost() {
+        keyWasLost = true;
+    }
+
+    void keysAreAway(boolean away) {
+        keysAreAway = away;
+    }
+
+    boolean areKeysAway() {
+        return keysAreAway;
+    }
+
+    /** Returns whether a restore may rightly miss a principal key. */
+    boolean mayLackKeys() {
+        return keyWasLost || keysAreAway;
     }
 
     boolean isHealthy() {

@@ -48,6 +48,7 @@ final class Production implements AutoCloseable {
     private final @Nullable KmsServer kms;
     private PostgresServer server;
     private @Nullable Path mounted;
+    private @Nullable Path movingFile;
     private @Nullable Connection session;
     private @Nullable Outage outage;
     private int names;
@@ -104,11 +105,38 @@ final class Production implements AutoCloseable {
         if (kms == null) {
             return "ring";
         }
-        if (Cluster.text(session(), "SELECT count(*) FROM pg_tde_list_all_global_key_providers() WHERE name = 'kms'")
-                .equals("0")) {
+        if (movingFile == null) {
             PgTde.addProvider(session(), "kms", cluster, kms);
+            movingFile = cluster.directory().resolve("client-alice.crt");
+        } else {
+            // A restore may have brought back an old record of the provider, or none.
+            Cluster.execute(
+                    session(),
+                    "SELECT pg_tde_%s_global_key_provider_kmip('kms', '%s', %d, '%s', '%s', '%s')"
+                            .formatted(
+                                    hasProvider("kms") ? "change" : "add",
+                                    kms.host(),
+                                    kms.port(),
+                                    movingFile,
+                                    cluster.directory().resolve("client-alice.key"),
+                                    cluster.directory().resolve("ca.crt")));
         }
         return "kms";
+    }
+
+    boolean hasProvider(String name) throws SQLException {
+        return Cluster.texts(session(), "SELECT name FROM pg_tde_list_all_global_key_providers()")
+                .contains(name);
+    }
+
+    /** The certificate for the key server, or else the key ring that moves; null before there is one. */
+    @Nullable
+    Path movingFile() {
+        return movingFile;
+    }
+
+    void movingFile(Path file) {
+        movingFile = file;
     }
 
     void give(Path path) {

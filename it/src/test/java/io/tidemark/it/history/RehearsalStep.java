@@ -44,10 +44,13 @@ final class RehearsalStep {
         boolean mayMeetAGap = Restores.mayMeetAGap(history, target);
         Programs.Outcome outcome = history.tidemark(words);
         if (Restores.rightlyAsksForTheSystem(history, words, outcome)) {
-            outcome = history.tidemark(
-                    History.words(words, "--system-identifier", history.era().system()));
+            words.addAll(List.of("--system-identifier", history.era().system()));
+            outcome = history.tidemark(words);
         }
 
+        if (history.mayLackKeys() && outcome.exit() == 5 && outcome.errors().contains("--without-principal-keys")) {
+            outcome = history.tidemark(History.words(words, "--without-principal-keys"));
+        }
         boolean planned = outcome.output().contains("backup      ");
         boolean promised = Accidents.mayPromote(history)
                 && target.promised().test(promises)

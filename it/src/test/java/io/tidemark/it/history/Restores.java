@@ -254,6 +254,10 @@ final class Restores {
                 Path files = Path.of(inTheWay.group(1));
                 Files.move(files, production.cluster().directory().resolve(production.newName("moved")));
                 before = listing(directories);
+            } else if (KeyProviders.wasStoredWithoutKey(history, outcome)) {
+                return false;
+            } else if (!KeyProviders.advised(history, words, outcome).isEmpty()) {
+                words.addAll(KeyProviders.advised(history, words, outcome));
             } else if (rightlyAsksForTheSystem(history, words, outcome)) {
                 words.addAll(List.of("--system-identifier", era.system()));
             } else if (outcome.errors().contains("--timeline") && !words.contains("--timeline")) {
@@ -335,6 +339,7 @@ final class Restores {
                     assertThat(canLogIn(server, database))
                             .as("login to " + database)
                             .isTrue();
+                    Tenants.requireRows(server, database);
                 } else {
                     // This login may fail, but the server must go on.
                     canLogIn(server, database);

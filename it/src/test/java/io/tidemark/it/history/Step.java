@@ -14,6 +14,10 @@ enum Step {
 
     WITHOUT_PRINCIPAL_KEY(
             3, history -> history.layout().encrypted() && history.isHealthy(), Accidents::withoutPrincipalKey),
+    CHANGE_PROVIDER(4, history -> history.layout().encrypted() && history.isHealthy(), KeyProviders::change),
+    LOSE_KEY_PROVIDERS(3, history -> history.layout().encrypted() && history.isHealthy(), KeyProviders::loseAll),
+    TENANT_WORKS(6, history -> history.layout().encrypted(), Tenants::work),
+    TENANT_LEAVES(5, Tenants::exist, Tenants::leave),
     BACKUP(4, history -> true, Backups::online),
     BACKUP_WHILE_STOPPED(1, History::isHealthy, Backups::stopped),
     EXPIRE(2, history -> true, Backups::expire),

@@ -258,7 +258,10 @@ public final class CommandContext {
      * @param dataDirectory where relative paths in pg_tde's files start; null if there is none
      */
     public PrincipalKeys principalKeys(TdeProviders.StandIns standIns, @Nullable Path dataDirectory) {
-        return new PrincipalKeys(new TdeProviders(standIns, keys(), keyServers(), dataDirectory, files())::of);
+        return new PrincipalKeys(
+                new TdeProviders(standIns, keys(), keyServers(), dataDirectory, files())::of,
+                new TdeProviders(TdeProviders.StandIns.of(Map.of()), keys(), keyServers(), dataDirectory, files())::of,
+                standIns.providers());
     }
 
     /** Does the same with the cluster's own settings. With {@code tde.state: off}, no principal key is asked for. */

@@ -8,9 +8,11 @@ import io.tidemark.pipeline.stage.RewriteWal;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.wal.CopyKey;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
+import io.tidemark.pipeline.wal.FixedKeys;
 import io.tidemark.pipeline.wal.ReplayRules;
 import io.tidemark.pipeline.wal.SegmentRewriter;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -25,7 +27,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Rewrites WAL for a data directory that was restored. Its replay must not create tablespaces where the origin has its own, and
- * must not bring back the origin's principal key. For every other data directory the WAL stays as it is.
+ * must not bring back a principal key or a key provider that the restore has replaced. For
+ * every other data directory the WAL stays as it is.
  */
 final class ReplayRewriting {
     private final Origin origin;
@@ -42,13 +45,13 @@ final class ReplayRewriting {
     }
 
     /** What the data directory says about rewriting a segment. */
-    private record Asked(@Nullable ReplayRewrite keys, CreatedTablespaces tablespaces) {
+    private record Asked(@Nullable ReplayRewrite keys, FixedKeys fixed, CreatedTablespaces tablespaces) {
         boolean isNothing() {
-            return keys == null && tablespaces == CreatedTablespaces.AS_RECORDED;
+            return keys == null && fixed.isNone() && tablespaces == CreatedTablespaces.AS_RECORDED;
         }
 
         ReplayRules rulesWithoutKey() {
-            return new ReplayRules(keys == null ? null : withoutKey(keys), tablespaces);
+            return new ReplayRules(keys == null ? null : withoutKey(keys), fixed, tablespaces);
         }
     }
 
@@ -83,7 +86,8 @@ final class ReplayRewriting {
                                             KeyWanted.class,
                                             wanted -> withKey(
                                                     keys,
-                                                    key -> attempt.apply(new ReplayRules(key, asked.tablespaces()))));
+                                                    key -> attempt.apply(
+                                                            new ReplayRules(key, asked.fixed(), asked.tablespaces()))));
                 });
     }
 
@@ -107,6 +111,9 @@ final class ReplayRewriting {
                 ReplayRewrite.read(origin.directory())
                         .filter(rewrite -> rewrite.concerns(timeline))
                         .orElse(null),
+                RestoredKeyRules.read(origin.directory())
+                        .map(rules -> rules.on(timeline))
+                        .orElse(FixedKeys.NONE),
                 RestoredTablespaces.read(origin.directory())
                         .filter(restored -> restored.concerns(timeline))
                         .map(restored -> switch (restored.location()) {

@@ -3,10 +3,12 @@ package io.tidemark.pipeline.wal;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * database that gets its first principal key gets the copy's key. Key providers are written, except one that would replace the
  * provider of the copy's key. If a new tablespace must not lie where the origin had it, its record loses the location: see
  * {@link CreatedTablespaces.Place#INSIDE}.
+ *
+ * <p>The same holds for single databases with another principal key, and a key provider that no longer works is written as it
+ * was later: see {@link FixedKeys}. If such a record continues in the next segment, it loses its effect.
  *
  * <p>This works on one segment alone. A record without effect differs only in its header, and its CRC can be corrected without
  * the rest of the record: how the CRC changes depends only on which bits change. Two kinds of record cannot be rewritten if
@@ -42,8 +47,15 @@ public final class SegmentRewriter {
     /** Offset in the data of WRITE_KEY_PROVIDER, after the database and padding. */
     private static final int PROVIDER_PLACE = 8;
 
+    private static final Set<Integer> ABOUT_A_DATABASE = Set.of(
+            TdeOperation.ADD_PRINCIPAL_KEY,
+            TdeOperation.ROTATE_PRINCIPAL_KEY,
+            TdeOperation.DELETE_PRINCIPAL_KEY,
+            TdeOperation.INSTALL_EXTENSION);
+
     private final WalSegmentName segment;
     private final @Nullable CopyKey key;
+    private final FixedKeys fixed;
     private final CreatedTablespaces tablespaces;
     private final Consumer<ByteBuffer> out;
     private final Changes changes;
@@ -78,6 +90,7 @@ public final class SegmentRewriter {
     private SegmentRewriter(WalSegmentName segment, ReplayRules rules, Consumer<ByteBuffer> out, Changes changes) {
         this.segment = segment;
         this.key = rules.key();
+        this.fixed = rules.fixed();
         this.tablespaces = rules.tablespaces();
         this.out = out;
         this.changes = changes;
@@ -135,7 +148,7 @@ public final class SegmentRewriter {
         WalPageHeader header = WalPageHeader.read(page);
         if (magic == 0 && !passing) {
             passing = !isOfSegment(header);
-            if (!passing && header.postgresMajor() == 0 && key != null) {
+            if (!passing && header.postgresMajor() == 0 && (key != null || !fixed.isNone())) {
                 throw new NotInThisVersion(segment
                         + " cannot be rewritten for another principal key: its first page has magic 0x"
                         + Integer.toHexString(header.magic()) + ", which none of " + KnownPostgres.RANGE + " writes");
@@ -167,8 +180,46 @@ public final class SegmentRewriter {
     private void change(HeldRecord record) {
         if (TablespaceRecord.matches(record.bytes())) {
             changeLocation(record, new TablespaceRecord(record));
-        } else if (key != null) {
+        } else if (!keepFixed(record) && key != null) {
             changeKeys(record, key);
+        }
+    }
+
+    /** Returns whether the record is about one of the fixed keys or providers. It was changed then. */
+    private boolean keepFixed(HeldRecord record) {
+        if (fixed.isNone()) {
+            return false;
+        }
+        ByteBuffer data = record.described().mainData().order(ByteOrder.LITTLE_ENDIAN);
+        long database = data.remaining() < Integer.BYTES ? 0 : Integer.toUnsignedLong(data.getInt(0));
+        if (record.operation() == TdeOperation.WRITE_KEY_PROVIDER) {
+            ByteBuffer provider = fixed.providers().get(record.start());
+            boolean overwrites = database == PrincipalKeyHeader.Info.SERVER
+                    && data.remaining() >= PROVIDER_PLACE + Long.BYTES
+                    && fixed.places().contains(data.getLong(PROVIDER_PLACE));
+            if (provider == null && !overwrites) {
+                return false;
+            }
+            replaceEnd(record, overwrites ? null : provider);
+            return true;
+        }
+        ByteBuffer added = fixed.databases().get(database);
+        if (!ABOUT_A_DATABASE.contains(record.operation())
+                || (added == null && !fixed.records().contains(record.start()))) {
+            return false;
+        }
+        // The database has its key file already. But this segment may begin a new timeline, which other servers replay.
+        replaceEnd(record, record.operation() == TdeOperation.ADD_PRINCIPAL_KEY ? added : null);
+        return true;
+    }
+
+    /** @param end the new last bytes of the record; null to take its effect away */
+    private void replaceEnd(HeldRecord record, @Nullable ByteBuffer end) {
+        if (end == null || !record.isWhole() || record.described().mainDataLength() < end.remaining()) {
+            write(record, withoutEffect(record));
+        } else {
+            ByteBuffer changed = copy(record);
+            write(record, changed.position(changed.limit() - end.remaining()).put(end.duplicate()));
         }
     }
 
@@ -223,10 +274,7 @@ public final class SegmentRewriter {
         if (database == 0) {
             throw refused(record, "adds a principal key for no database");
         }
-        ByteBuffer changed = copy(record);
-        changed.position(changed.limit() - ADDED_KEY_BYTES)
-                .put(copy.addedTo(database).duplicate());
-        write(record, changed);
+        replaceEnd(record, copy.addedTo(database));
     }
 
     private static ByteBuffer withoutEffect(HeldRecord record) {

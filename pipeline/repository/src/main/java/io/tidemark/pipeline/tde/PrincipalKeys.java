@@ -10,6 +10,8 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
@@ -22,6 +24,8 @@ import reactor.core.publisher.Mono;
  */
 public final class PrincipalKeys {
     private final Providers providers;
+    private final Providers recorded;
+    private final Map<String, String> standIns;
 
     /** Returns a client for one of pg_tde's key providers. */
     @FunctionalInterface
@@ -36,7 +40,27 @@ public final class PrincipalKeys {
     }
 
     public PrincipalKeys(Providers providers) {
+        this(providers, providers, Map.of());
+    }
+
+    /**
+     * @param recorded the providers as pg_tde's own records describe them
+     * @param standIns the names of our providers that {@code providers} uses instead, by the names of pg_tde's
+     */
+    public PrincipalKeys(Providers providers, Providers recorded, Map<String, String> standIns) {
         this.providers = providers;
+        this.recorded = recorded;
+        this.standIns = Map.copyOf(standIns);
+    }
+
+    /** Returns the keys as a server on this host gets them. It knows nothing of Tidemark's configuration. */
+    public PrincipalKeys asRecorded() {
+        return new PrincipalKeys(recorded);
+    }
+
+    /** Returns the name of the provider in {@code keys.provider} that is used in the place of one of pg_tde's. */
+    public Optional<String> standInFor(ProviderFile.Provider provider) {
+        return Optional.ofNullable(standIns.get(provider.name()));
     }
 
     /**
@@ -45,7 +69,7 @@ public final class PrincipalKeys {
      * @param way changes the current providers
      */
     public PrincipalKeys by(UnaryOperator<Providers> way) {
-        return new PrincipalKeys(way.apply(providers));
+        return new PrincipalKeys(way.apply(providers), recorded, standIns);
     }
 
     /**
@@ -54,7 +78,10 @@ public final class PrincipalKeys {
      * certificate may just be being renewed.
      */
     public PrincipalKeys orNone() {
-        return new PrincipalKeys(provider -> new Lenient(providers.of(provider)));
+        return new PrincipalKeys(
+                provider -> new Lenient(providers.of(provider)),
+                provider -> new Lenient(recorded.of(provider)),
+                standIns);
     }
 
     private record Lenient(KeyProvider provider) implements KeyProvider {
@@ -131,12 +158,36 @@ public final class PrincipalKeys {
         return Mono.defer(() -> providers.of(provider).fetch(key));
     }
 
+    /**
+     * Returns the key that has signed a header, from this provider. It is found by its name, as pg_tde does. The signature decides
+     * only where the provider does not tell the names of its keys, or in a key ring.
+     *
+     * @return as {@link #fetch(PrincipalKeyHeader, TdeFiles)}
+     */
+    public Mono<FetchedKey> fetch(ProviderFile.Provider provider, PrincipalKeyHeader header) {
+        KeyReference named = KeyReference.named(header.info().name());
+        Mono<FetchedKey> proven = fetch(provider, named.withProof(new Signature(header)));
+        return (provider.options() instanceof ProviderFile.FileOptions
+                        ? proven
+                        : fetch(provider, named)
+                                .onErrorResume(
+                                        KeysFailed.class,
+                                        why -> why.reason() == Reason.UNNAMED ? proven : Mono.error(why)))
+                .map(key -> verified(header, key));
+    }
+
+    /** Returns the client for one of pg_tde's providers, as {@link Providers#of} does. */
+    public KeyProvider client(ProviderFile.Provider provider) {
+        return providers.of(provider);
+    }
+
     private KeyProvider provider(PrincipalKeyHeader.Info info, TdeFiles files) {
         ProviderFile.Provider provider = files.provider(info).orElseThrow(() -> undescribed(info, files));
         return providers.of(provider);
     }
 
-    private static KeysFailed undescribed(PrincipalKeyHeader.Info info, TdeFiles files) {
+    /** Returns the failure for a key whose provider is in none of the files. */
+    public static KeysFailed undescribed(PrincipalKeyHeader.Info info, TdeFiles files) {
         String damage = files.providers(TdeFiles.providerOwner(info)).stream()
                 .flatMap(file -> file.faults().stream())
                 .map(fault -> "; " + TdeFiles.providersName(TdeFiles.providerOwner(info)) + " is damaged: "

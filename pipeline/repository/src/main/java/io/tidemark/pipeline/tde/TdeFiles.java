@@ -317,13 +317,18 @@ public final class TdeFiles {
         SortedMap<String, String> paths = new TreeMap<>();
         headers().values().stream()
                 .flatMap(header -> provider(header.info()).stream())
-                .forEach(provider -> provider.options().fields().forEach((option, value) -> {
-                    if (option.equals("path") || option.endsWith("Path") && !option.equals("mountPath")) {
-                        paths.put(value, provider.name());
-                    }
-                }));
-        paths.remove("");
+                .forEach(provider -> filesOf(provider).forEach(path -> paths.put(path, provider.name())));
         return paths;
+    }
+
+    /** Returns the paths of the files that one provider needs, as pg_tde has them. */
+    public static List<String> filesOf(ProviderFile.Provider provider) {
+        return provider.options().fields().entrySet().stream()
+                .filter(option -> option.getKey().equals("path")
+                        || (option.getKey().endsWith("Path") && !option.getKey().equals("mountPath")))
+                .map(Map.Entry::getValue)
+                .filter(path -> !path.isEmpty())
+                .toList();
     }
 
     @Override

@@ -25,6 +25,7 @@ import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.OtherBackup;
 import io.tidemark.pipeline.restore.plan.PlanCompletion;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -183,14 +184,17 @@ public final class Restore implements AutoCloseable {
         try {
             List<SystemChoice.Listed> listed = new ArrayList<>();
             for (Offer offer : offers) {
-                attempt(() -> SystemChoice.Listed.of(await(offer.opening()).decryptingWith(keys.origins())), failures)
+                attempt(
+                                () -> SystemChoice.Listed.of(await(offer.opening())
+                                        .decryptingWith(keysOf(request).origins())),
+                                failures)
                         .ifPresent(listed::add);
             }
             List<Draft> drafts =
                     systems.drafts(request, listed, (ofSystem, why) -> drafts(ofSystem, offers, listed, why), failures);
             int withoutDraft = failures.size();
             PlanCompletion completion =
-                    new PlanCompletion(systems.pinned(request), restoreCommand, before, keys, clock, cpu);
+                    new PlanCompletion(systems.pinned(request), restoreCommand, before, keysOf(request), clock, cpu);
             for (Draft draft : drafts) {
                 Optional<RestorePlan> plan = attempt(() -> completion.complete(draft, drafts, failures), failures);
                 if (plan.isPresent()) {
@@ -231,7 +235,7 @@ public final class Restore implements AutoCloseable {
                             () -> new RestorePlanner(
                                             one.source(),
                                             request,
-                                            keys.origins(),
+                                            keysOf(request).origins(),
                                             oldKeys,
                                             system -> marks(listed, system),
                                             files)
@@ -253,6 +257,10 @@ public final class Restore implements AutoCloseable {
             DraftComparison.requireComplete(request.goal(), drafts.get(0), failures.get(0));
         }
         return drafts;
+    }
+
+    private KeySources keysOf(RestoreRequest request) {
+        return request.destination().keys().origins().contains(KeyChoice.Origins.LOST) ? keys.withoutOrigins() : keys;
     }
 
     /** Returns the result of a step with one repository. Empty if it fails and another repository may do better; the failure is added then. */

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.cli.restore;
 
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -9,11 +10,11 @@ import picocli.CommandLine.Option;
 final class KeyOptions {
     @Option(
             names = "--principal-key",
-            paramLabel = "PROVIDER:NAME",
+            paramLabel = "[DB=]PROVIDER:NAME",
             description =
-                    "Re-encrypt pg_tde's internal keys with this principal key, from a provider in keys.provider. The data is not rewritten.")
-    @Nullable
-    String principalKey;
+                    "Re-encrypt pg_tde's internal keys with this principal key, from a provider in keys.provider. With DB=, only those of"
+                            + " that database; may be repeated. The data is not rewritten.")
+    List<String> principalKeys = List.of();
 
     @Option(
             names = "--new-internal-keys",
@@ -33,6 +34,16 @@ final class KeyOptions {
             description = "Restore without the server's principal key. Replayed WAL is then unencrypted on the disk.")
     boolean plainWal;
 
+    @Option(
+            names = "--change-providers",
+            description = "Give the server the providers of tde.providers where pg_tde's own do not work on this host.")
+    boolean changeProviders;
+
+    @Option(
+            names = "--allow-missing-keys",
+            description = "Restore although a principal key that the server will ask for is missing or wrong.")
+    boolean allowMissingKeys;
+
     KeyChoice choice() {
         if (cipher != null && !newInternalKeys) {
             throw new UsageError(
@@ -40,9 +51,14 @@ final class KeyOptions {
                     "add --new-internal-keys");
         }
         KeyChoice.NewKeys internalKeys = cipher == null ? new KeyChoice.NewKeys(null) : KeyChoice.NewKeys.parse(cipher);
-        return new KeyChoice(
-                principalKey == null ? null : KeyChoice.Named.parse(principalKey),
+        KeyChoice choice = new KeyChoice(
+                null,
                 plainWal ? KeyChoice.Wal.PLAIN : KeyChoice.Wal.AS_ON_ORIGIN,
                 newInternalKeys ? internalKeys : null);
+        for (String key : principalKeys) {
+            choice = choice.withParsed(key);
+        }
+        choice = changeProviders ? choice.with(KeyChoice.Origins.AT_STAND_INS) : choice;
+        return allowMissingKeys ? choice.with(KeyChoice.Origins.MAY_BE_MISSING) : choice;
     }
 }

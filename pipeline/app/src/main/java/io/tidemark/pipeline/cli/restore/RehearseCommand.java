@@ -14,6 +14,8 @@ import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation;
 import io.tidemark.pipeline.engine.operation.scratch.RehearseOperation.Rehearsed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.CheckResult;
 import io.tidemark.pipeline.restore.scratch.SqlCheck;
 import java.io.PrintStream;
@@ -63,6 +65,12 @@ public final class RehearseCommand implements Verb {
     @Nullable
     String amcheck;
 
+    @Option(
+            names = "--without-principal-keys",
+            description =
+                    "Rehearse the loss of pg_tde's key providers: use none of them, and give the copy a throw-away key.")
+    boolean withoutPrincipalKeys;
+
     @Option(names = "--keep", description = "Leave the copy running, and print how to connect to it.")
     boolean keep;
 
@@ -80,9 +88,12 @@ public final class RehearseCommand implements Verb {
                     "--sql " + (checks.size() + 1), query, databases.isEmpty() ? "postgres" : databases.get(0)));
         }
         try (RestoreOperation operation = asked.operation(context)) {
+            RestoreRequest request = asked.aim(context, operation, databases).request();
             Rehearsed done = new RehearseOperation(context, operation, rules, asked.audience(context))
                     .run(
-                            asked.aim(context, operation, databases).request(),
+                            withoutPrincipalKeys
+                                    ? request.with(request.destination().keys().with(KeyChoice.Origins.LOST))
+                                    : request,
                             checks,
                             keep ? RehearseOperation.Afterwards.KEEP : RehearseOperation.Afterwards.REMOVE);
             if (asked.json) {

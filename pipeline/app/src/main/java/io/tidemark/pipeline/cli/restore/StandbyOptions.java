@@ -45,7 +45,7 @@ final class StandbyOptions {
                 "--wal-from",
                 "a standby has only the commits of its primary");
         refuseIf(
-                request.destination().keys().principalKey() != null,
+                !request.destination().keys().named().isEmpty(),
                 "--principal-key",
                 "the primary's rotations of its key reach a standby");
         return request.asStandby(new Standby(Objects.toString(primary, ""), Objects.toString(slot, "")));

@@ -14,6 +14,7 @@ import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
@@ -123,6 +124,7 @@ public final class Batch {
                 branch,
                 Path.of(TdeFiles.DIRECTORY, TdeFiles.WAL_KEYS),
                 Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
+                Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
                 Path.of(RestoredTablespaces.FILE));
         takeAll(following, decidingContent, name -> {
             FetchRequest request = new FetchRequest(

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.tde.replay;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
@@ -19,14 +21,20 @@ import io.tidemark.pipeline.wal.RmgrId;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalEnd;
+import io.tidemark.pipeline.wal.WalRecord;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.TdeData;
 import io.tidemark.sinks.ObjectMissing;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -83,6 +91,43 @@ public final class KeysOfReplay {
                 .map(Collected::result);
     }
 
+    /**
+     * Returns the key providers that some of the changes write, by the positions of their records. The facts of a segment do not have
+     * their options, so these few segments are read. A provider that cannot be read is left out.
+     */
+    public Mono<Map<Lsn, ProviderFile.Provider>> providers(TimelineHistory history, List<KeyChange> changes) {
+        return Mono.defer(() -> {
+            Map<Lsn, ProviderFile.Provider> written = new TreeMap<>();
+            return Flux.fromIterable(changes)
+                    .filter(change -> change.what() == KeyChange.What.WRITE_PROVIDER)
+                    .map(change -> fileOf(history, change.lsn().alignedDown(size.bytes())))
+                    .distinct()
+                    .transform(inTurn(
+                            segment -> records(
+                                            segment,
+                                            history,
+                                            record -> provider(record)
+                                                    .ifPresent(found -> written.put(
+                                                            record.start().lsn(), found)))
+                                    .onErrorComplete(Unreadable::isDamagedOrWithoutKey),
+                            1))
+                    .then(Mono.just(written));
+        });
+    }
+
+    private static Optional<ProviderFile.Provider> provider(WalRecord record) {
+        if (!record.resourceManager().equals(RmgrId.TDE)
+                || !(MainData.of(record) instanceof TdeData.WriteKeyProvider)) {
+            return Optional.empty();
+        }
+        ByteBuffer data = record.mainData();
+        return ProviderFile.readUndamaged(
+                        data.slice(data.limit() - ProviderFile.RECORD_BYTES, ProviderFile.RECORD_BYTES))
+                .providers()
+                .stream()
+                .findFirst();
+    }
+
     /** Returns the segments that recovery will read. */
     private Flux<WalSegmentName> segments(TimelineHistory history, Lsn from, Lsn end) {
         return Flux.generate(() -> from.alignedDown(size.bytes()), (start, sink) -> {
@@ -135,14 +180,18 @@ public final class KeysOfReplay {
 
     /** Reads the changes that begin in this segment from the WAL. The last record may continue in the next segment. */
     private Mono<WalEnd> read(OneSegment found, TimelineHistory history) {
-        Flux<ByteBuf> content = file(found.segment)
-                .concatWith(file(fileOf(history, found.segment.end(size))).onErrorComplete(ObjectMissing.class));
-        return new SegmentRecords(found.segment, size, history, MAIN_DATA_BYTES).read(content, record -> {
+        return records(found.segment, history, record -> {
             if (record.resourceManager().equals(RmgrId.TDE) && found.records.isEmpty()) {
                 found.records.add(record.start().lsn());
             }
             KeyChange.of(record).ifPresent(found::add);
         });
+    }
+
+    private Mono<WalEnd> records(WalSegmentName segment, TimelineHistory history, Consumer<WalRecord> records) {
+        Flux<ByteBuf> content = file(segment)
+                .concatWith(file(fileOf(history, segment.end(size))).onErrorComplete(ObjectMissing.class));
+        return new SegmentRecords(segment, size, history, MAIN_DATA_BYTES).read(content, records);
     }
 
     private Flux<ByteBuf> file(WalSegmentName segment) {

@@ -12,16 +12,11 @@ import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
-import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.wal.CopyKey;
 import io.tidemark.pipeline.wal.SegmentRewriter;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -96,42 +91,28 @@ public record ReplayRewrite(String provider, int at, Header header, TimelineId t
      */
     public static Optional<ReplayRewrite> read(Path dataDirectory) {
         Path file = dataDirectory.resolve(TdeFiles.DIRECTORY).resolve(FILE);
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] content = in.readNBytes(MAX_BYTES + 1);
-            if (content.length > MAX_BYTES) {
-                throw new IntegrityFailed(file + " has more than " + MAX_BYTES + " bytes");
-            }
-            return Optional.of(parse(file.toString(), ByteBuffer.wrap(content)));
-        } catch (NoSuchFileException none) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new PostgresFailed("cannot read " + file + ": " + e, e);
-        }
+        return ReplayFile.read(file, MAX_BYTES, FORMAT, fields -> of(file.toString(), fields));
     }
 
     /** @param utf8 the file's bytes, lent */
     public static ReplayRewrite parse(String where, ByteBuffer utf8) {
+        return ReplayFile.parse(where, utf8, FORMAT, fields -> of(where, fields));
+    }
+
+    private static ReplayRewrite of(String where, JsonFields fields) {
         try {
-            JsonFields fields = JsonFields.parse(where, utf8);
-            long format = fields.whole("format", 0, Integer.MAX_VALUE);
-            if (format != FORMAT) {
-                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
-            }
             JsonFields principal = fields.object("principalKey");
             String key = principal.text("key");
             ReplayRewrite found = new ReplayRewrite(
                     principal.text("provider"),
                     (int) principal.whole("at", 0, Integer.MAX_VALUE),
                     new Header(principal.text("header", "[0-9a-f]+")),
-                    TimelineId.parse(fields.text("through", "(?!0{8})[0-9A-F]{8}")));
+                    ReplayFile.through(fields));
             principal.requireNothingElse();
-            fields.requireNothingElse();
             if (!key.equals(found.key())) {
                 throw new IntegrityFailed(where + " has a header of key \"" + found.key() + "\" for \"" + key + "\"");
             }
             return found;
-        } catch (IllegalArgumentException refused) {
-            throw new IntegrityFailed(String.valueOf(refused.getMessage()), refused);
         } catch (DamagedTdeFile | UnknownTdeVersion damaged) {
             throw new IntegrityFailed(where + ": " + damaged.getMessage(), damaged);
         }

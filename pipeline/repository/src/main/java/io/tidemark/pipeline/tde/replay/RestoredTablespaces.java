@@ -2,16 +2,9 @@ package io.tidemark.pipeline.tde.replay;
 
 import com.google.gson.JsonObject;
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.pipeline.catalog.text.JsonFields;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
-import io.tidemark.pipeline.failure.PostgresFailed;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,32 +43,14 @@ public record RestoredTablespaces(Location location, TimelineId through) {
      * @throws NotInThisVersion for an unknown format
      */
     public static Optional<RestoredTablespaces> read(Path dataDirectory) {
-        Path file = dataDirectory.resolve(FILE);
-        try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(parse(file.toString(), ByteBuffer.wrap(in.readNBytes(MAX_BYTES))));
-        } catch (NoSuchFileException none) {
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new PostgresFailed("cannot read " + file + ": " + e, e);
-        }
-    }
-
-    private static RestoredTablespaces parse(String where, ByteBuffer utf8) {
-        try {
-            JsonFields fields = JsonFields.parse(where, utf8);
-            long format = fields.whole("format", 0, Integer.MAX_VALUE);
-            if (format != FORMAT) {
-                throw new NotInThisVersion(where + " has format " + format + ", this version knows " + FORMAT);
-            }
-            RestoredTablespaces found = new RestoredTablespaces(
-                    Location.valueOf(
-                            fields.text("tablespaces", "inside|original").toUpperCase(Locale.ROOT)),
-                    TimelineId.parse(fields.text("through", "(?!0{8})[0-9A-F]{8}")));
-            fields.requireNothingElse();
-            return found;
-        } catch (IllegalArgumentException refused) {
-            throw new IntegrityFailed(String.valueOf(refused.getMessage()), refused);
-        }
+        return ReplayFile.read(
+                dataDirectory.resolve(FILE),
+                MAX_BYTES,
+                FORMAT,
+                fields -> new RestoredTablespaces(
+                        Location.valueOf(
+                                fields.text("tablespaces", "inside|original").toUpperCase(Locale.ROOT)),
+                        ReplayFile.through(fields)));
     }
 
     /** Returns the bytes of the file. */

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.tde.replay.RestoredTablespaces;
 import java.util.Arrays;
 import java.util.List;
@@ -73,7 +74,8 @@ public final class RestoredPaths {
         }
         String name = path.name();
         return TdeFiles.isName(name.endsWith(HALF) ? name.substring(0, name.length() - HALF.length()) : name)
-                || name.equals(ReplayRewrite.FILE);
+                || name.equals(ReplayRewrite.FILE)
+                || name.equals(RestoredKeyRules.FILE);
     }
 
     public static boolean isSegmentInWal(FilePath path) {

@@ -43,11 +43,9 @@ public record DatabaseChoice(Map<Long, String> leftOut) {
      * @param changes what recovery does to them. A database that it writes from the WAL comes back with its data in any case
      */
     static DatabaseChoice of(List<String> wanted, List<StoredDatabase> stored, ReplayedDatabases.Changes changes) {
-        Map<Long, String> names = new TreeMap<>();
-        stored.forEach(database -> names.put(database.oid(), database.name()));
-        names.putAll(changes.names());
-        Map<Long, String> there = new TreeMap<>(names);
-        there.keySet().removeAll(changes.dropped());
+        DatabaseNames known = new DatabaseNames(stored, changes);
+        Map<Long, String> names = known.all();
+        Map<Long, String> there = known.atTarget();
         for (String name : wanted) {
             if (!there.containsValue(name)) {
                 throw new UsageError(

@@ -20,14 +20,17 @@ import io.tidemark.pipeline.restore.log.WalAsFound;
 import io.tidemark.pipeline.restore.replace.OldDirectory;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
 import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
+import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.ServerLibraries;
 import io.tidemark.pipeline.restore.tde.CopyRings;
 import io.tidemark.pipeline.restore.tde.KeyPlan;
 import io.tidemark.pipeline.restore.tde.KeyPreparation;
 import io.tidemark.pipeline.restore.tde.KeySources;
+import io.tidemark.pipeline.restore.tde.LackingKeys;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.tde.CaptureReader;
@@ -54,7 +57,9 @@ import reactor.core.publisher.Mono;
  * that the server will load pg_tde's library.
  */
 final class KeyPlanning {
+    private final RestoreRequest request;
     private final Destination destination;
+    private final KeyAdvice advice;
     private final KeyChoice choice;
     private final KeySources sources;
     private final Clock clock;
@@ -64,7 +69,8 @@ final class KeyPlanning {
     private final Map<FilePath, Mono<StoredFile>> storedRings = new ConcurrentHashMap<>();
 
     KeyPlanning(
-            Destination destination,
+            RestoreRequest request,
+            RestoreCommandLine command,
             Draft draft,
             ManifestSurvey survey,
             SmallFiles files,
@@ -73,7 +79,10 @@ final class KeyPlanning {
         this.draft = draft;
         this.survey = survey;
         this.files = files;
-        this.destination = destination;
+        this.request = request;
+        this.destination = request.destination();
+        this.advice = new KeyAdvice(
+                request, command.configuration(), sources.settings().keySet(), clock);
         this.choice = destination.keys();
         this.sources = sources;
         this.clock = clock;
@@ -129,9 +138,9 @@ final class KeyPlanning {
 
     /** @param record where a record of pg_tde is replayed; null if none is. With its library alone, pg_tde logs each new relation */
     private Outcome withoutKeys(@Nullable Lsn record, boolean captured) {
-        if (!choice.equals(KeyChoice.ORIGINS)) {
+        if (choice.needsPgTde()) {
             throw new UsageError(
-                    "--principal-key, --new-internal-keys and --plain-wal are for clusters that pg_tde encrypts, and backup "
+                    "--principal-key, --new-internal-keys, --plain-wal and --without-principal-keys are for clusters that pg_tde encrypts, and backup "
                             + draft.backup().label() + " has no pg_tde keys");
         }
         if (record == null) {
@@ -150,7 +159,8 @@ final class KeyPlanning {
                 draft.backup().redo(),
                 draft.backup().stop().lsn(),
                 later,
-                ReplayedTablespaces.inOwnWal(destination, survey));
+                ReplayedTablespaces.inOwnWal(destination, survey),
+                new DatabasesAtTarget(request.goal().databases(), choice, files, survey::hasFilesOf));
         Path root = destination.directory().toAbsolutePath().normalize();
         StoredText text = files.text();
         CopyRings rings = new CopyRings(
@@ -158,7 +168,7 @@ final class KeyPlanning {
         KeyPreparation preparation = new KeyPreparation(
                 survey.encrypted(), choice, sources, draft.backup().cluster(), replayed, rings, clock);
         KeyPlan keys = preparation.plan(
-                new CaptureReader(draft.source().objects(), draft.system().system()));
+                new CaptureReader(draft.source().objects(), draft.system().system()), advice::about);
         keys.unwantedRings().forEach(ring -> awaitOptional(storedRing(ring)).ifPresent(survey::leaveOut));
         return planned(preparation, keys, later.replay(), await(files.configuration()));
     }
@@ -193,14 +203,29 @@ final class KeyPlanning {
                 : EncryptionSettings.of(keys.settings(), configuration, replaced);
         List<ServerSetting> settings = new ArrayList<>(libraries.settings());
         settings.addAll(encryption.settings());
-        settings.addAll(RecoverySettings.ofRewrittenWal(destination, configuration));
+        boolean rewritten = destination.lineage() == Destination.Lineage.SAME_CLUSTER
+                && (choice.principalKey() != null || keys.changesWal());
+        if (rewritten) {
+            settings.addAll(RecoverySettings.ofRewrittenWal(configuration));
+        }
         List<String> notes = new ArrayList<>(libraries.notes());
         notes.addAll(encryption.notes());
         if (!known) {
             notes.add("pg_tde was set up after the backup, and the configuration is as old as the backup: check"
                     + " default_table_access_method and pg_tde.enforce_encryption, and take a backup");
         }
-        notes.addAll(RecoverySettings.notesOfRewrittenWal(destination, configuration));
+        if (rewritten) {
+            notes.addAll(RecoverySettings.notesOfRewrittenWal(configuration));
+        }
+        LackingKeys lacking = keys.lacking();
+        if (lacking != null) {
+            notes.add("WARNING: " + lacking.what()
+                    + ". If the restored server cannot fetch it either, it does not start, or its recovery stops. "
+                    + (destination.onto() == Destination.Onto.NOTHING && !destination.isScratch()
+                            ? "For another restore, remove the directory first. "
+                            : "")
+                    + advice.about(lacking));
+        }
         if (choice.principalKey() != null) {
             notes.add("the restored server still lists the origin's key providers, and uses none of them:"
                     + " pg_tde_list_all_global_key_providers() and pg_tde_list_all_database_key_providers() list them; remove them with"
@@ -237,7 +262,7 @@ final class KeyPlanning {
      * cannot if the segment cannot be read to its end.
      */
     private void requireRewritable(ReplayedKeys changes, WalAsFound closed) {
-        if (choice.principalKey() == null) {
+        if (choice.named().isEmpty()) {
             return;
         }
         for (WalSegmentName segment : changes.unread()) {

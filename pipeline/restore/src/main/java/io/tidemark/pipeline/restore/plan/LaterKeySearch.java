@@ -1,24 +1,33 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.crypto.tde.keys.ProviderFile;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.restore.draft.Draft;
+import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.tde.replay.KeyChange;
 import io.tidemark.pipeline.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ObjectMissing;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -26,6 +35,9 @@ import reactor.core.publisher.Mono;
 
 /** Finds out what happened to pg_tde between the backup and the target: in the WAL, in later captures, and in the old cluster. */
 final class LaterKeySearch {
+    /** The newest captures have the providers that work today, perhaps in a later system. Those in between are in the WAL. */
+    private static final int MOST_CAPTURES = 16;
+
     private final Destination destination;
     private final Draft draft;
     private final WalSegmentSize size;
@@ -87,8 +99,33 @@ final class LaterKeySearch {
                 found.getT2(),
                 replaces ? List.of(unarchived.keyFilesOfCluster(), found.getT3()) : List.of(found.getT2()),
                 replay,
+                providers(replay),
                 draft.backup().timeline(),
                 draft.path().timeline());
+    }
+
+    private LaterKeyFiles.Providers providers(ReplayedKeys replay) {
+        KeysOfReplay wal = new KeysOfReplay(draft.log().indexed(), size, unarchived);
+        TimelineHistory history = draft.path().history();
+        Flux<TdeFiles> newest = Mono.defer(() -> sequential(() -> Restorable.of(draft.source())))
+                .flatMapIterable(systems -> systems)
+                .transform(inTurn(system -> new CaptureReader(draft.source().objects(), system.system()).all(), 1))
+                .sort(Comparator.comparing(
+                                (CatalogName.Capture one) -> one.capture().time())
+                        .reversed())
+                .take(MOST_CAPTURES)
+                .transform(inTurn(
+                        one -> new CaptureReader(draft.source().objects(), one.system())
+                                .files(one.node(), one.capture())
+                                .onErrorComplete(Unreadable::isAboutOneObject),
+                        1));
+        Mono<Map<KeyChange, ProviderFile.Provider>> beyond = Mono.defer(
+                        () -> wal.between(history, end(), draft.walEnd()))
+                .flatMap(later -> wal.providers(history, later.changes())
+                        .map(written -> later.changes().stream()
+                                .filter(change -> written.containsKey(change.lsn()))
+                                .collect(Collectors.toMap(change -> change, change -> written.get(change.lsn())))));
+        return new LaterKeyFiles.Providers(await(wal.providers(history, replay.changes())), newest, beyond);
     }
 
     /** Emits the key files that the server had when it archived a segment; none if they are not known. */

@@ -4,7 +4,6 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -47,7 +46,7 @@ public final class OtherBackup {
                     return new IntegrityFailed(
                             String.valueOf(damage.getMessage()),
                             "backup " + label + " leads to the same target without what is damaged"
-                                    + (request.destination().locations().containsKey(Destination.ALL_OTHERS)
+                                    + (request.destination().isScratch()
                                             ? ": add --backup " + label
                                             : ", in the same directory: "
                                                     + SameCommand.from(label, request, configuration)),

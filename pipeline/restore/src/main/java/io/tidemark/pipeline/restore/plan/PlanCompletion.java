@@ -135,7 +135,7 @@ public final class PlanCompletion {
         ReplayedSettings settings = new ReplayedSettings(draft);
         ReplayedSettings.Found replayed = settings.find(small.control());
         KeyPlanning.Outcome tde =
-                new KeyPlanning(request.destination(), draft, survey, small, keys, clock).plan(settings);
+                new KeyPlanning(request, restoreCommand, draft, survey, small, keys, clock).plan(settings);
         LastTransaction last = new LastTransaction(draft.log(), draft.backup(), draft.walEnd());
         // If the configuration cannot be read now, the restore reads all files from another repository, or fails
         // itself.

@@ -12,9 +12,10 @@ import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Returns the command for the same restore from another backup. The user can type it. */
+/** Returns the command for the same restore from another backup, or with other keys. The user can type it. */
 final class SameCommand {
     private SameCommand() {}
 
@@ -23,14 +24,28 @@ final class SameCommand {
      *     may hold a secret
      */
     static String from(BackupLabel backup, RestoreRequest request, List<String> configuration) {
+        List<String> shown = new ArrayList<>();
+        for (int i = 0; i + 1 < configuration.size(); i += 2) {
+            if (!configuration.get(i).equals("--set")) {
+                shown.addAll(configuration.subList(i, i + 2));
+            }
+        }
+        return of(request.withBackup(backup), shown);
+    }
+
+    /** @param configuration the options that lead to the configuration, each with its value */
+    static String of(RestoreRequest request, List<String> configuration) {
         List<String> words = new ArrayList<>(List.of("tidemark"));
         for (int i = 0; i + 1 < configuration.size(); i += 2) {
-            if (!configuration.get(i).equals("--set") && !configuration.get(i).equals(RestoreCommandLine.AS_OF)) {
+            if (!configuration.get(i).equals(RestoreCommandLine.AS_OF)) {
                 words.addAll(configuration.subList(i, i + 2));
             }
         }
-        words.addAll(List.of(
-                "restore", "--to", request.destination().directory().toString(), "--backup", backup.toString()));
+        words.addAll(
+                List.of("restore", "--to", request.destination().directory().toString()));
+        if (request.goal().backup() != null) {
+            words.addAll(List.of("--backup", request.goal().backup().toString()));
+        }
         int asOf = configuration.indexOf(RestoreCommandLine.AS_OF);
         if (asOf >= 0) {
             words.addAll(configuration.subList(asOf, asOf + 2));
@@ -119,6 +134,20 @@ final class SameCommand {
         List<String> words = new ArrayList<>();
         if (keys.principalKey() != null) {
             words.addAll(List.of("--principal-key", keys.principalKey().toString()));
+        }
+        new TreeMap<>(keys.ofDatabases())
+                .forEach((database, key) -> words.addAll(List.of("--principal-key", database + "=" + key)));
+        if (keys.internalKeys() != null) {
+            words.add("--new-internal-keys");
+        }
+        if (keys.cipher() != null) {
+            words.addAll(List.of("--cipher", keys.cipher().toString()));
+        }
+        if (keys.origins().contains(KeyChoice.Origins.AT_STAND_INS)) {
+            words.add("--change-providers");
+        }
+        if (keys.origins().contains(KeyChoice.Origins.MAY_BE_MISSING)) {
+            words.add("--allow-missing-keys");
         }
         if (keys.wal() == KeyChoice.Wal.PLAIN) {
             words.add("--plain-wal");

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedDatabases;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -21,6 +22,7 @@ final class SmallFiles {
     private final Draft draft;
     private final ManifestSurvey survey;
     private final Scheduler cpu;
+    private volatile @Nullable DatabaseNames names;
 
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
@@ -51,13 +53,26 @@ final class SmallFiles {
         if (wanted.isEmpty()) {
             return DatabaseChoice.ALL;
         }
+        DatabaseNames known = databaseNames();
+        return DatabaseChoice.of(wanted, known.stored(), known.changes());
+    }
+
+    /** Reads the backup's {@code pg_database} and the WAL, the first time that it is called. Blocks. */
+    DatabaseNames databaseNames() {
+        DatabaseNames known = names;
+        if (known == null) {
+            known = readNames();
+            names = known;
+        }
+        return known;
+    }
+
+    private DatabaseNames readNames() {
         StoredText text = text();
         byte[] map = await(text.bytes(survey.shared("pg_filenode.map")));
         Mono<List<StoredDatabase>> rows = text.bytes(survey.shared(Long.toString(StoredDatabase.fileNumber(map))))
                 .map(heap -> StoredDatabase.rows(heap, draft.backup().cluster().blockSize(), survey::hasFilesOf));
-        return await(rows.zipWith(
-                sequential(() -> new ReplayedDatabases(draft).find(map)),
-                (stored, changes) -> DatabaseChoice.of(wanted, stored, changes)));
+        return await(rows.zipWith(sequential(() -> new ReplayedDatabases(draft).find(map)), DatabaseNames::new));
     }
 
     /** Returns a new reader that sends one request to the repository at a time. */

@@ -110,6 +110,11 @@ public record Destination(
         return new Destination(directory, locations, onto, old, lineage, other, standby, keys);
     }
 
+    /** Returns whether this is the copy of a scratch server. */
+    public boolean isScratch() {
+        return locations.containsKey(ALL_OTHERS);
+    }
+
     public Destination withKeys(KeyChoice other) {
         return new Destination(directory, locations, onto, old, lineage, action, standby, other);
     }

@@ -41,6 +41,10 @@ public record RestoreRequest(RecoveryGoal goal, Destination destination) {
         return new RestoreRequest(goal.withDatabases(databases), destination.withKeys(keys));
     }
 
+    public RestoreRequest with(KeyChoice keys) {
+        return new RestoreRequest(goal, destination.withKeys(keys));
+    }
+
     public RestoreRequest withTarget(RecoveryTarget other) {
         return new RestoreRequest(goal.withTarget(other), destination);
     }

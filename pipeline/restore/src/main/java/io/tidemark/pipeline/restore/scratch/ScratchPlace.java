@@ -7,6 +7,7 @@ import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.OwnSession;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.sinks.local.FileOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,6 +44,7 @@ public final class ScratchPlace implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String KEEP = "keep";
     private static final String PARTIAL = "partial";
+    private static final String KEY_RING = "keyring";
     /** A directory gets its lock a moment after it was made. */
     private static final Duration WITHOUT_LOCK = Duration.ofMinutes(10);
 
@@ -71,7 +74,8 @@ public final class ScratchPlace implements AutoCloseable {
       [ "$round" -lt 100 ] || signal=KILL
       sleep 0.1
   done
-  [ ! -h "$place/partial" ] || rm -f -- "$(readlink "$place/partial")"
+  [ ! -h "$place/keyring" ] || rm -f -- "$(readlink "$place/keyring")"
+            [ ! -h "$place/partial" ] || rm -f -- "$(readlink "$place/partial")"
   for _ in 1 2 3 4 5; do
       rm -rf -- "$place/data" "$place/tablespaces" && rm -rf -- "$place" && exit 0
       sleep 1
@@ -225,6 +229,21 @@ public final class ScratchPlace implements AutoCloseable {
     /** Names one unfinished file elsewhere that goes with the directory, if it is still there then. */
     void alsoRemove(Path file) throws IOException {
         Files.createSymbolicLink(root.resolve(PARTIAL), file);
+    }
+
+    /** Returns a new principal key for the copy. It exists only in memory, and goes with the directory. */
+    public KeyChoice.Named throwAwayKey(SecureRandom random) {
+        return ThrowAwayKey.create(root.resolve(KEY_RING), ThrowAwayKey.places(), random);
+    }
+
+    /** Returns the files outside of the directory that belong to it. */
+    public List<Path> filesElsewhere() {
+        try {
+            Path link = root.resolve(KEY_RING);
+            return Files.isSymbolicLink(link) ? List.of(Files.readSymbolicLink(link)) : List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** From now on nothing removes the directory or stops its server. */

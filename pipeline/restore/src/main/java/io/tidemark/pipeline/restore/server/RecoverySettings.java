@@ -124,41 +124,33 @@ public final class RecoverySettings {
     }
 
     /**
-     * Returns the setting that a server needs if archive-get rewrites the WAL for another principal key. With {@code
+     * Returns the setting that a server needs if archive-get rewrites the WAL for other keys or providers. With {@code
      * archive_mode = always}, the server would archive each restored segment again. The repository already has the original
      * segment with other content, so {@code archive_command} would fail for ever. With {@code on}, the server archives only
      * what it writes itself. Source: PostgreSQL 17, {@code KeepFileRestoredFromArchive} (xlogarchive.c).
      *
      * @param configuration the configuration files; later ones override earlier ones
      */
-    public static List<ServerSetting> ofRewrittenWal(Destination destination, List<String> configuration) {
+    public static List<ServerSetting> ofRewrittenWal(List<String> configuration) {
         boolean always = AutoConf.line(ARCHIVE_MODE, configuration)
                 .filter(line ->
                         line.replaceFirst("#.*", "").toLowerCase(Locale.ROOT).contains("always"))
                 .isPresent();
-        return always && isRewritten(destination) ? List.of(new ServerSetting(ARCHIVE_MODE, "on")) : List.of();
+        return always ? List.of(new ServerSetting(ARCHIVE_MODE, "on")) : List.of();
     }
 
     /** Returns what the user should know about {@code archive_mode} in this case. */
-    public static List<String> notesOfRewrittenWal(Destination destination, List<String> configuration) {
-        if (!isRewritten(destination)) {
-            return List.of();
-        }
-        if (!ofRewrittenWal(destination, configuration).isEmpty()) {
+    public static List<String> notesOfRewrittenWal(List<String> configuration) {
+        if (!ofRewrittenWal(configuration).isEmpty()) {
             return List.of(
-                    "archive_mode is set from always to on: segments are rewritten for the other principal key"
+                    "archive_mode is set from always to on: segments are rewritten for pg_tde's keys"
                             + " while they are replayed, and must not be archived again; set it back when the recovery has ended");
         }
         return AutoConf.line(ARCHIVE_MODE, configuration).isPresent()
                 ? List.of()
                 : List.of(
                         "the configuration in the backup does not say what archive_mode is: it must not be always before the recovery"
-                                + " has ended, because segments are rewritten for the other principal key");
-    }
-
-    private static boolean isRewritten(Destination destination) {
-        return destination.lineage() == Destination.Lineage.SAME_CLUSTER
-                && destination.keys().principalKey() != null;
+                                + " has ended, because segments are rewritten for pg_tde's keys");
     }
 
     /**

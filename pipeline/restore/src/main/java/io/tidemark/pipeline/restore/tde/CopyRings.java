@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -41,7 +40,6 @@ public final class CopyRings {
     private final Contents backup;
     private final Contents present;
     private final SortedMap<FilePath, Ring> looked = new TreeMap<>();
-    private @Nullable KeysFailed nowhere;
 
     /** Reads small files of a data directory. */
     @FunctionalInterface
@@ -95,6 +93,26 @@ public final class CopyRings {
         });
     }
 
+    /** Returns the keys as the restored server gets them. Its key rings in the copy get their missing keys from {@code origins}. */
+    PrincipalKeys asServer(PrincipalKeys origins) {
+        PrincipalKeys inCopy = over(origins);
+        PrincipalKeys recorded = origins.asRecorded();
+        return new PrincipalKeys(provider -> (isInCopy(provider) ? inCopy : recorded).client(provider));
+    }
+
+    boolean isInCopy(ProviderFile.Provider provider) {
+        return path(provider).isPresent();
+    }
+
+    /** Returns false if a provider needs a certificate or a token in the data directory that the copy will not have. */
+    boolean bringsFilesOf(ProviderFile.Provider provider) {
+        return isInCopy(provider)
+                || ofServer(TdeFiles.filesOf(provider)).stream()
+                        .allMatch(file -> await(backup.file(file)
+                                .doOnNext(content -> Arrays.fill(content, (byte) 0))
+                                .hasElement()));
+    }
+
     /**
      * Returns the path of a provider's key ring within the copy. Empty if it lies elsewhere, or if the provider is not a file.
      */
@@ -126,18 +144,11 @@ public final class CopyRings {
     /** Forgets what was found so far. All that is looked up after this is what the restored server will ask for. */
     void forget() {
         looked.clear();
-        nowhere = null;
     }
 
     /** The key rings that were read since {@link #forget}, by their paths. */
     SortedMap<FilePath, Ring> ringsRead() {
         return Collections.unmodifiableSortedMap(new TreeMap<>(looked));
-    }
-
-    /** Why a key that the server will look for in the copy was not found anywhere. Null if all were found. */
-    @Nullable
-    KeysFailed missingKey() {
-        return nowhere;
     }
 
     /** Returns the records that must be added to each key ring. They are given and secret. Fails with {@link KeysFailed} if a key cannot be had any more. */
@@ -217,7 +228,7 @@ public final class CopyRings {
                     .switchIfEmpty(Mono.defer(() -> origins.of(provider).fetch(reference)))
                     .doOnNext(key -> add(new Missing(provider, String.valueOf(reference.key()), key.check())))
                     .onErrorMap(KeysFailed.class, why -> {
-                        KeysFailed failed = new KeysFailed(
+                        return new KeysFailed(
                                 why.reason(),
                                 "the copy will look for principal " + reference.described() + " in its own key ring '"
                                         + path
@@ -226,8 +237,6 @@ public final class CopyRings {
                                 "say where the key is, and the restore adds it: cluster.<name>.tde.providers;"
                                         + " --principal-key PROVIDER:NAME does without it",
                                 why);
-                        nowhere = nowhere == null ? failed : nowhere;
-                        return failed;
                     });
         }
 

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What pg_tde encrypts in a backup, collected while the manifest is read. Memory grows with the number of encrypted relations.
@@ -24,10 +23,37 @@ public final class EncryptedFiles {
     private final List<Capture> captures = new ArrayList<>();
     private final Map<Capture, Set<RelFileLocator>> opened = new LinkedHashMap<>();
     private final Set<RelFileLocator> asFound = new HashSet<>();
-    private final StoredRelations stored = new StoredRelations();
+    private final StoredRelations stored;
     private final Set<Long> databases = new HashSet<>();
-    private @Nullable FilePath undecryptable;
+    private final Map<Long, FilePath> undecryptable = new LinkedHashMap<>();
     private int walAsFound;
+
+    public EncryptedFiles() {
+        this(new StoredRelations());
+    }
+
+    private EncryptedFiles(StoredRelations stored) {
+        this.stored = stored;
+    }
+
+    /** Returns the same as if the backup had no files of some databases. */
+    EncryptedFiles without(Set<Long> gone) {
+        if (gone.isEmpty()) {
+            return this;
+        }
+        EncryptedFiles less = new EncryptedFiles(stored);
+        less.captures.addAll(captures);
+        opened.forEach((capture, relations) -> less.opened.put(capture, new HashSet<>(relations)));
+        less.opened.values().forEach(relations -> relations.removeIf(relation -> gone.contains(relation.database())));
+        less.asFound.addAll(asFound);
+        less.asFound.removeIf(relation -> gone.contains(relation.database()));
+        less.databases.addAll(databases);
+        less.databases.removeAll(gone);
+        less.undecryptable.putAll(undecryptable);
+        less.undecryptable.keySet().removeAll(gone);
+        less.walAsFound = walAsFound;
+        return less;
+    }
 
     /** Adds a capture. The manifest names them in the order in which they were made, and before the files. */
     public void accept(Capture capture) {
@@ -45,8 +71,8 @@ public final class EncryptedFiles {
             opened.computeIfAbsent(key, capture -> new HashSet<>()).add(relation.locator());
         } else if (relation != null && file.state() == FileState.AS_FOUND) {
             asFound.add(relation.locator());
-            if (undecryptable == null && file.checksums().badBlocks() > 0) {
-                undecryptable = file.path();
+            if (file.checksums().badBlocks() > 0) {
+                undecryptable.putIfAbsent(relation.locator().database(), file.path());
             }
         } else if (file.state() == FileState.AS_FOUND) {
             walAsFound++;
@@ -58,7 +84,7 @@ public final class EncryptedFiles {
      * newer than the backup.
      */
     boolean hasFileOf(RelFileLocator relation) {
-        return stored.has(relation);
+        return hasFilesOf(relation.database()) && stored.has(relation);
     }
 
     boolean hasFilesOf(long database) {
@@ -67,7 +93,7 @@ public final class EncryptedFiles {
 
     /** Returns the first file that is stored encrypted because its key does not open its pages. */
     Optional<FilePath> firstUndecryptable() {
-        return Optional.ofNullable(undecryptable);
+        return undecryptable.values().stream().findFirst();
     }
 
     /** Returns whether the backup has key files of pg_tde, so that the server gets new ones. */

@@ -15,11 +15,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param wal whether the replayed WAL will be encrypted on the disk
  * @param versions the versions of the key files
  * @param needed the principal keys that the server asks for when it starts and while it replays WAL
+ * @param routing where the server gets them
+ * @param lacking null if it gets all of them on this host
  * @param rings the key rings that the server reads in its own data directory, with the keys that they lack
  * @param notes what the user should know before the restore
  * @param internalKeys null if the relations keep their keys
@@ -40,6 +44,8 @@ public record KeyPlan(
         WalOnDisk wal,
         String versions,
         List<NeededKey> needed,
+        KeyRouting routing,
+        @Nullable LackingKeys lacking,
         SortedMap<FilePath, CopyRings.Ring> rings,
         List<String> notes,
         KeyChoice.@Nullable NewKeys internalKeys,
@@ -49,6 +55,8 @@ public record KeyPlan(
     public static final String NEEDS_CURRENT_PG_TDE =
             "the key files have the format of pg_tde 2.2: an older pg_tde refuses to start with them (\"wrong version\")";
 
+    private static final int SHORT_KEY_BITS = 128;
+
     public KeyPlan {
         needed = List.copyOf(needed);
         notes = List.copyOf(notes);
@@ -57,7 +65,8 @@ public record KeyPlan(
     static KeyPlan of(
             EncryptedFiles encrypted,
             RestoredKeys keys,
-            List<NeededKey> needed,
+            KeyRouting routing,
+            @Nullable LackingKeys lacking,
             LaterKeyFiles later,
             CopyRings copyRings,
             KeyChoice choice) {
@@ -72,12 +81,13 @@ public record KeyPlan(
                             + " of encrypted tables too, until the checkpoints after the promotion have removed it; new WAL is"
                             + " encrypted if pg_tde.wal_encrypt is on");
         }
-        long missing = needed.stream().filter(key -> key.unavailable() != null).count();
-        if (missing > 0) {
-            notes.add(Plural.of(missing, "principal key")
-                    + " cannot be fetched from here: if the restored server cannot fetch them either, it does not"
-                    + " start, or its recovery ends at the first encrypted relation");
-        }
+        List<NeededKey> needed = NeededKey.merged(Stream.concat(
+                        routing.needed().stream(),
+                        keys.ownKeys(database -> choice.principalKey() != null || routing.hasOwnKey(database)).stream())
+                .toList());
+        notes.addAll(routing.notes());
+        Map<String, String> settings = settings(keys, later, choice);
+        aboutLengths(needed, settings).ifPresent(notes::add);
         if (!replay.unread().isEmpty()) {
             notes.add("it is not known whether principal keys change in "
                     + Plural.of(replay.unread().size(), "segment") + ", which cannot be read, "
@@ -103,10 +113,12 @@ public record KeyPlan(
                 wal,
                 versions(files.headers().values()),
                 needed,
+                routing,
+                lacking,
                 rings,
                 notes,
                 choice.internalKeys(),
-                settings(keys, later, choice),
+                settings,
                 unwanted);
     }
 
@@ -129,6 +141,27 @@ public record KeyPlan(
             settings.put(EncryptionSettings.CIPHER, InternalKey.Cipher.AES_256.toString());
         }
         return settings;
+    }
+
+    /** pg_tde warns a client whenever it loads a principal key that is shorter than its cipher wants. */
+    private static Optional<String> aboutLengths(List<NeededKey> needed, Map<String, String> settings) {
+        List<String> tooShort = needed.stream()
+                .filter(key -> key.stays() && key.answer().bits() == SHORT_KEY_BITS)
+                .map(NeededKey::name)
+                .toList();
+        if (tooShort.isEmpty()
+                || !InternalKey.Cipher.AES_256.toString().equals(settings.get(EncryptionSettings.CIPHER))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "pg_tde.cipher is aes_256, but these principal keys have 128 bits, so pg_tde will warn clients: "
+                        + String.join(", ", tooShort)
+                        + "; when the server accepts writes, create new principal keys there and set them, as docs/pg_tde.md shows");
+    }
+
+    /** Returns whether archive-get changes records of pg_tde for single databases or providers. */
+    public boolean changesWal() {
+        return routing.changesWal();
     }
 
     private static String versions(Collection<PrincipalKeyHeader> headers) {

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.tde;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -12,16 +11,17 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.restore.request.KeyChoice;
+import io.tidemark.pipeline.restore.tde.PrincipalWrapping.Keep;
 import io.tidemark.pipeline.tde.CaptureReader;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.TdeFiles;
-import io.tidemark.pipeline.tde.replay.KeyChange;
-import io.tidemark.pipeline.tde.replay.ReplayedKeys;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -29,10 +29,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Gets all keys that a restore needs to encrypt files. The plan does it once, to see that every key can be had, and each run
@@ -44,6 +47,8 @@ public final class KeyPreparation {
     private final KeySources sources;
     /** The origin's principal keys, without the key rings in the copy. */
     private final PrincipalKeys elsewhere;
+
+    private final Supplier<NeededKeys> asking;
 
     private final ClusterFacts cluster;
     private final Replayed replayed;
@@ -58,8 +63,15 @@ public final class KeyPreparation {
      * @param stop the end of the WAL that the backup itself needs
      * @param later what happened to the keys after the backup
      * @param tablespaces where tablespaces go that the WAL in the backup creates
+     * @param tenants the databases at its end
      */
-    public record Replayed(WalLocation from, Lsn redo, Lsn stop, LaterKeyFiles later, CreatedTablespaces tablespaces) {}
+    public record Replayed(
+            WalLocation from,
+            Lsn redo,
+            Lsn stop,
+            LaterKeyFiles later,
+            CreatedTablespaces tablespaces,
+            Tenants tenants) {}
 
     public KeyPreparation(
             EncryptedFiles encrypted,
@@ -71,9 +83,11 @@ public final class KeyPreparation {
             Clock clock) {
         this.encrypted = encrypted;
         this.choice = choice;
-        this.elsewhere = sources.origins();
+        LaterProviders providers = replayed.later().laterProviders();
+        this.elsewhere = providers.behind(sources.origins().orNone());
         this.rings = rings;
-        this.sources = sources.withOrigins(rings.over(sources.origins()));
+        this.sources = sources.withOrigins(rings.over(elsewhere));
+        this.asking = () -> new NeededKeys(sources, choice, rings, providers);
         this.cluster = cluster;
         this.replayed = replayed;
         this.clock = clock;
@@ -84,14 +98,18 @@ public final class KeyPreparation {
      * {@code UsageError} if pg_tde could not use the principal key that the user has asked for; and with {@code IntegrityFailed} if a capture of key files
      * is missing or damaged.
      */
-    private RestoredKeys keys(CaptureReader captures) {
+    private RestoredKeys keys(CaptureReader captures, KeyRouting routing) {
+        Set<Long> blank = replayed.tenants().empty().stream()
+                .filter(database -> isRewrapped(database, routing))
+                .collect(Collectors.toSet());
+        EncryptedFiles written = encrypted.without(blank);
         OriginKeys origin = OriginKeys.read(
                 captures,
                 new KeyOpening(sources.origins()),
-                encrypted,
-                need(),
-                files -> replayed.later().completed(files, choice.wal()));
-        RelationKeys relations = new RelationKeys.Kept(origin, encrypted.allOpened());
+                written,
+                database -> need(database, routing),
+                files -> routing.withProviders(completed(files)));
+        RelationKeys relations = new RelationKeys.Kept(origin, written.allOpened());
         try {
             if (encrypted.walAsFound() > 0 && origin.wal().isEmpty()) {
                 throw new KeysFailed(
@@ -103,10 +121,13 @@ public final class KeyPreparation {
             ReplayedWalEncryption posture =
                     ReplayedWalEncryption.of(origin.files(), replayed.from(), replayed.later(), choice);
             if (choice.internalKeys() != null) {
-                relations = new NewInternalKeys(origin, encrypted, choice.cipher(), sources.random());
+                relations = new NewInternalKeys(origin, written, choice.cipher(), sources.random());
             }
-            KeyChoice.Named other = choice.principalKey();
-            return other == null ? underOrigins(origin, relations, posture) : under(other, origin, relations, posture);
+            relations = new EmptyDatabaseKeys(relations, blank, encrypted.all(), sources.random());
+            try (OwnKeys own = OwnKeys.fetch(
+                    choice, routing, origin.files(), replayed.later().replay().changes(), replayed.redo(), sources)) {
+                return wrapped(origin, relations, posture, own, routing);
+            }
         } catch (RuntimeException | Error failed) {
             relations.close();
             origin.close();
@@ -114,16 +135,24 @@ public final class KeyPreparation {
         }
     }
 
-    private OriginFiles.Need need() {
+    private TdeFiles completed(TdeFiles captured) {
+        return replayed.later().completed(captured, choice.wal());
+    }
+
+    private boolean isRewrapped(long database, KeyRouting routing) {
+        return choice.principalKey() != null || routing.hasOwnKey(database);
+    }
+
+    private OriginFiles.Need need(long database, KeyRouting routing) {
         if (choice.internalKeys() != null) {
             return OriginFiles.Need.OF_ENCRYPTED_RELATIONS;
         }
-        return choice.principalKey() == null ? OriginFiles.Need.OF_PLAIN_RELATIONS : OriginFiles.Need.ALL;
+        return isRewrapped(database, routing) ? OriginFiles.Need.ALL : OriginFiles.Need.OF_PLAIN_RELATIONS;
     }
 
     /** Returns the keys for a run, together with the principal keys that the plan has found missing in the copy's key rings. */
     public RestoredKeys keys(CaptureReader captures, KeyPlan plan) {
-        RestoredKeys keys = keys(captures);
+        RestoredKeys keys = keys(captures, plan.routing());
         try {
             return keys.withRings(plan.rings(), rings.records(plan.rings(), elsewhere));
         } catch (RuntimeException | Error failed) {
@@ -133,81 +162,57 @@ public final class KeyPreparation {
     }
 
     /**
-     * Returns what the plan says. Gets all keys once and wipes them again, and finds out which principal keys the server will ask
-     * for. Fails as {@link #keys}, and with {@link NotInThisVersion} if the WAL has a record that cannot be replayed under
-     * another principal key.
+     * Returns what the plan says. Finds out which principal keys the server will ask for, gets all keys once and wipes them again.
+     * Fails as {@link #keys}; with {@link KeysFailed} if a key of the server is proved to be missing or wrong, unless the user accepts
+     * that; and with {@link NotInThisVersion} if the WAL has a record that cannot be replayed under another principal key.
+     *
+     * @param advice says what the user can do about keys that the server would not get
      */
-    public KeyPlan plan(CaptureReader captures) {
-        try (RestoredKeys keys = keys(captures)) {
-            rings.forget();
-            List<NeededKey> needed =
-                    needed(keys.origin().files(), replayed.later().replay());
-            requireInRings();
-            return KeyPlan.of(encrypted, keys, needed, replayed.later(), rings, choice);
-        }
-    }
-
-    /**
-     * Fails if the server will look for a key in the copy's key ring that is nowhere. The server would stop in the middle of
-     * its recovery. With {@code --plain-wal} the user accepts this.
-     */
-    private void requireInRings() {
-        KeysFailed nowhere = rings.missingKey();
-        if (nowhere != null && choice.wal() != KeyChoice.Wal.PLAIN) {
-            throw nowhere;
-        }
-    }
-
-    private List<NeededKey> needed(TdeFiles files, ReplayedKeys replay) {
-        KeyChoice.Named other = choice.principalKey();
-        if (other == null) {
-            LaterKeyFiles later = replayed.later();
-            later.withoutProvider(files)
-                    .filter(change -> replay.unread().isEmpty())
-                    .ifPresent(change -> {
-                        throw withoutProvider(change);
-                    });
-            return new NeededKeys(sources.origins(), files, change -> later.providersAt(change, files))
-                    .of(replay.changes());
-        }
-        for (KeyChange change : replay.changes()) {
-            if (change.what() == KeyChange.What.UNKNOWN) {
-                throw new NotInThisVersion(
-                        "the WAL cannot be replayed under another principal key: pg_tde's record at " + change.lsn()
-                                + " is of a kind that is not known",
-                        "restore without --principal-key, and change the key afterwards");
+    public KeyPlan plan(CaptureReader captures, Function<LackingKeys, String> advice) {
+        Optional<Capture> last = encrypted.captures().stream().findFirst();
+        TdeFiles files = completed(
+                last.map(capture -> OriginKeys.files(captures, capture)).orElseGet(TdeFiles::none));
+        try (NeededKeys needed = asking.get()) {
+            KeyRouting routing =
+                    new KeyRouter(files, replayed.later(), encrypted, replayed.tenants(), needed).route(choice);
+            Optional<LackingKeys> lacking = LackingKeys.among(
+                    routing.needed(),
+                    replayed.tenants(),
+                    () -> last.map(capture -> await(captures.hadKeys(capture.node(), capture.capture())))
+                            .orElse(true));
+            try (RestoredKeys keys = advising(() -> keys(captures, routing), lacking, advice)) {
+                lacking.ifPresent(some -> requireNoneMissing(some, advice));
+                needed.fillRings(routing.origins());
+                return KeyPlan.of(encrypted, keys, routing, lacking.orElse(null), replayed.later(), rings, choice);
             }
         }
-        List<String> all = List.copyOf(new TreeSet<>(files.headers().keySet()));
-        return List.of(new NeededKey(all, PrincipalKeyHeader.Info.SERVER, other.provider(), other.key(), null));
     }
 
-    private static KeysFailed withoutProvider(KeyChange change) {
-        return new KeysFailed(
-                "recovery would stop at " + change.lsn() + ", where the WAL changes to principal key \"" + change.name()
-                        + "\": neither the backup, nor the WAL, nor a later capture of pg_tde's files has its provider",
-                "choose a later backup, or --principal-key PROVIDER:NAME, which needs none of the origin's keys");
+    private static RestoredKeys advising(
+            Supplier<RestoredKeys> keys, Optional<LackingKeys> lacking, Function<LackingKeys, String> advice) {
+        try {
+            return keys.get();
+        } catch (KeysFailed why) {
+            throw lacking.map(some -> new KeysFailed(
+                            why.reason(),
+                            String.valueOf(why.getMessage()),
+                            why.hint().map(hint -> hint + ". ").orElse("") + advice.apply(some),
+                            why))
+                    .orElse(why);
+        }
     }
 
-    private RestoredKeys under(
-            KeyChoice.Named named, OriginKeys origin, RelationKeys relations, ReplayedWalEncryption posture) {
-        try (NewPrincipalKey key = NewPrincipalKey.fetch(named, sources)) {
-            NewPrincipalKey.Placed placed = key.placed(origin.files().providers(PrincipalKeyHeader.Info.SERVER));
-            NewKeyFiles.Wrapping wrapping = PrincipalWrapping.under(
-                    key,
-                    placed,
-                    version(origin.files()),
-                    replayed.later().through(),
-                    clock.instant(),
-                    sources.random());
-            return made(
-                    origin,
-                    relations,
-                    relations.relations(),
-                    wrapping,
-                    posture,
-                    key.fetched().bytes(),
-                    List.of());
+    /** The server would not start, or would stop in the middle of its recovery. */
+    private void requireNoneMissing(LackingKeys lacking, Function<LackingKeys, String> advice) {
+        KeysFailed.Reason proved = lacking.proved();
+        if (proved != null && !choice.origins().contains(KeyChoice.Origins.MAY_BE_MISSING)) {
+            throw new KeysFailed(
+                    proved,
+                    lacking.what(),
+                    (lacking.hint() == null ? "" : lacking.hint() + ". ")
+                            + "If the server will have the key when it starts, add --allow-missing-keys. "
+                            + advice.apply(lacking),
+                    null);
         }
     }
 
@@ -222,20 +227,29 @@ public final class KeyPreparation {
     }
 
     /**
-     * Keeps the origin's principal keys. Only a few of them are needed: the server's for the new WAL key, and a database's if
-     * relations were dropped during the backup.
+     * Only a few of the origin's principal keys are needed here: the server's for the new WAL key, and a database's if its keys are new,
+     * or if relations were dropped during the backup.
      */
-    private RestoredKeys underOrigins(OriginKeys origin, RelationKeys relations, ReplayedWalEncryption posture) {
+    private RestoredKeys wrapped(
+            OriginKeys origin, RelationKeys relations, ReplayedWalEncryption posture, OwnKeys own, KeyRouting routing) {
+        Map<String, FetchedKey> keys = new HashMap<>();
+        PrincipalWrapping wrapping = new PrincipalWrapping(
+                keys,
+                own,
+                relations.areNew() ? Keep.WRAPPED_ANEW : Keep.AS_WRAPPED,
+                version(origin.files()),
+                clock.instant(),
+                sources.random());
         Set<RelFileLocator> toWrap = new HashSet<>(relations.relations());
-        if (!relations.areNew()) {
-            toWrap.removeAll(origin.wrapped());
-        }
+        toWrap.removeIf(relation -> wrapping.keep(relation.database()) == Keep.AS_WRAPPED
+                && origin.wrapped().contains(relation));
         Set<String> files = new TreeSet<>();
-        toWrap.forEach(relation -> files.add(TdeFiles.relationKeysName(relation.database())));
-        if (posture.cipher() != null) {
+        toWrap.stream()
+                .filter(relation -> own.of(relation.database()).isEmpty())
+                .forEach(relation -> files.add(TdeFiles.relationKeysName(relation.database())));
+        if (posture.cipher() != null && own.ofAll().isEmpty()) {
             files.add(TdeFiles.WAL_KEYS);
         }
-        Map<String, FetchedKey> keys = new HashMap<>();
         List<String> remarks = new ArrayList<>();
         try {
             for (String file : files) {
@@ -247,11 +261,10 @@ public final class KeyPreparation {
                     }
                     remarks.add("relations that were dropped while the backup ran have no key in pg_tde/" + file
                             + ", because its principal key is not available: " + why.getMessage());
+                    toWrap.removeIf(relation -> file.equals(TdeFiles.relationKeysName(relation.database())));
                 }
             }
-            toWrap.removeIf(relation -> !keys.containsKey(TdeFiles.relationKeysName(relation.database())));
-            NewKeyFiles.Keep keep = relations.areNew() ? NewKeyFiles.Keep.WRAPPED_ANEW : NewKeyFiles.Keep.AS_WRAPPED;
-            return made(origin, relations, toWrap, PrincipalWrapping.origins(keys, keep), posture, null, remarks);
+            return made(origin, relations, toWrap, wrapping, posture, routing, remarks);
         } finally {
             keys.values().forEach(FetchedKey::close);
         }
@@ -279,14 +292,13 @@ public final class KeyPreparation {
                 why);
     }
 
-    /** @param own the copy's own principal key, lent; null if the copy keeps the origin's */
     private RestoredKeys made(
             OriginKeys origin,
             RelationKeys relations,
             Set<RelFileLocator> toWrap,
-            NewKeyFiles.Wrapping wrapping,
+            PrincipalWrapping wrapping,
             ReplayedWalEncryption posture,
-            @Nullable SecretBytes own,
+            KeyRouting routing,
             List<String> remarks) {
         InternalKey.Cipher cipher = posture.cipher();
         InternalKey key = cipher == null ? null : InternalKey.random(cipher, sources.random());
@@ -295,13 +307,32 @@ public final class KeyPreparation {
         NewKeyFiles.Range range = key == null ? null : new NewKeyFiles.Range(replayed.from(), key);
         try {
             SortedMap<String, byte[]> files =
-                    NewKeyFiles.of(origin, toWrap, relations::of, wrapping, range, sources.random());
+                    NewKeyFiles.of(origin, toWrap, relations::of, wrapping, wrapping.more(replayed.later()), range);
+            routing.omitted().forEach(database -> files.remove(TdeFiles.relationKeysName(database)));
+            RestoredKeyRules rules = wrapping.rules(routing, replayed.later());
+            if (!rules.fixed().isNone()) {
+                files.put(RestoredKeyRules.FILE, rules.content());
+            }
             OwnWal ownWal = new OwnWal(
                     replayed.redo(),
                     replayed.tablespaces(),
-                    own == null ? null : new OwnWal.Rewrapped(files, own, sources.random()));
+                    rules,
+                    wrapping.own()
+                            .ofAll()
+                            .map(all -> new OwnWal.Rewrapped(
+                                    files, all.key().fetched().bytes(), sources.random()))
+                            .orElse(null));
             return new RestoredKeys(
-                    cluster, replayed.stop(), origin, relations, posture.wal(), wal, ownWal, files, remarks);
+                    cluster,
+                    replayed.stop(),
+                    origin,
+                    relations,
+                    posture.wal(),
+                    wal,
+                    ownWal,
+                    files,
+                    remarks,
+                    wrapping.own().bits());
         } catch (RuntimeException failed) {
             wal.close();
             throw failed;

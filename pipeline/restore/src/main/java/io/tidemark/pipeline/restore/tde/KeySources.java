@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import java.security.SecureRandom;
@@ -29,5 +30,16 @@ public record KeySources(
 
     KeySources withOrigins(PrincipalKeys others) {
         return new KeySources(others, settings, providers, random, files);
+    }
+
+    /** Returns the same sources as if all key providers of the origin were lost. */
+    public KeySources withoutOrigins() {
+        return withOrigins(new PrincipalKeys(provider -> {
+            throw new KeysFailed(
+                    KeysFailed.Reason.LOST,
+                    "pg_tde's key provider \"" + provider.name() + "\" counts as lost",
+                    null,
+                    null);
+        }));
     }
 }

@@ -14,7 +14,6 @@ import io.tidemark.pipeline.tde.TdeFiles;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,35 +37,10 @@ import org.jspecify.annotations.Nullable;
 final class NewKeyFiles {
     private final OriginKeys origin;
     private final Function<RelFileLocator, Optional<InternalKey>> keys;
-    private final Wrapping wrapping;
+    private final PrincipalWrapping wrapping;
     private final SecureRandom random;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
     private final Set<KeyFileVersion> versions = new HashSet<>();
-
-    /** The principal keys with which the files are wrapped. */
-    interface Wrapping {
-        /** Returns the header for a file that had this header on the origin. */
-        PrincipalKeyHeader header(PrincipalKeyHeader origins);
-
-        /**
-         * Returns the key that has signed this header, lent.
-         *
-         * @param file the name of the file with this header
-         */
-        SecretBytes key(String file);
-
-        /** Whether keys that are already wrapped stay as they are. */
-        Keep keep();
-
-        /** Returns further files, by name. They replace files of the origin. */
-        Map<String, byte[]> more();
-    }
-
-    /** What happens to keys that are already wrapped. */
-    enum Keep {
-        AS_WRAPPED,
-        WRAPPED_ANEW
-    }
 
     /** The only WAL key of a restored server, lent, and the position from which on it is used. */
     record Range(WalLocation start, InternalKey key) {}
@@ -74,7 +48,7 @@ final class NewKeyFiles {
     private NewKeyFiles(
             OriginKeys origin,
             Function<RelFileLocator, Optional<InternalKey>> keys,
-            Wrapping wrapping,
+            PrincipalWrapping wrapping,
             SecureRandom random) {
         this.origin = origin;
         this.keys = keys;
@@ -87,16 +61,18 @@ final class NewKeyFiles {
      *
      * @param relations the relations that must have a key, even if the last capture has none
      * @param keys returns the key that a relation has on the restored server, lent
+     * @param more replace files of the origin, except for those that have keys of relations
      * @param range the new WAL key; null if WAL stays plain until the server makes a key of its own
-     * @return the content of each file by its name
+     * @return the content of each file by its name, given
      */
     static SortedMap<String, byte[]> of(
             OriginKeys origin,
             Set<RelFileLocator> relations,
             Function<RelFileLocator, Optional<InternalKey>> keys,
-            Wrapping wrapping,
-            @Nullable Range range,
-            SecureRandom random) {
+            PrincipalWrapping wrapping,
+            Map<String, byte[]> more,
+            @Nullable Range range) {
+        SecureRandom random = wrapping.random();
         NewKeyFiles made = new NewKeyFiles(origin, keys, wrapping, random);
         TdeFiles last = origin.files();
         for (String name : last.names()) {
@@ -104,11 +80,11 @@ final class NewKeyFiles {
             last.content(name).orElseThrow().get(content);
             made.files.put(name, content);
         }
-        made.files.putAll(wrapping.more());
+        made.files.putAll(more);
         origin.relationKeys().forEach((database, file) -> made.relationKeys(database, file, relations));
         made.walKeys(range);
         made.dropWrongMarker();
-        return Collections.unmodifiableSortedMap(made.files);
+        return made.files;
     }
 
     private void relationKeys(long database, RelationKeyFile file, Set<RelFileLocator> relations) {
@@ -123,7 +99,7 @@ final class NewKeyFiles {
             RelFileLocator relation = new RelFileLocator(entry.tablespace(), database, entry.relation());
             // pg_tde uses the first of two entries for the same relation
             if (there.add(relation)
-                    && wrapping.keep() == Keep.WRAPPED_ANEW
+                    && wrapping.keep(database) == PrincipalWrapping.Keep.WRAPPED_ANEW
                     && keys.apply(relation).isPresent()) {
                 wrapped.add(key(relation));
             }
@@ -133,12 +109,12 @@ final class NewKeyFiles {
                 .sorted()
                 .forEach(relation -> wrapped.add(key(relation)));
         RelationKeyFile made = file;
-        if (wrapping.keep() == Keep.WRAPPED_ANEW) {
+        if (wrapping.keep(database) == PrincipalWrapping.Keep.WRAPPED_ANEW) {
             made = wrapped.isEmpty()
                     ? RelationKeyFile.read(ByteBuffer.wrap(header.content()))
-                    : RelationKeyFile.of(header, wrapped, wrapping.key(name), random);
+                    : RelationKeyFile.of(header, wrapped, wrapping.key(name, database), random);
         } else if (!wrapped.isEmpty()) {
-            made = file.append(wrapped, wrapping.key(name), random);
+            made = file.append(wrapped, wrapping.key(name, database), random);
         }
         versions.add(header.version());
         files.put(name, made.content());
@@ -161,7 +137,7 @@ final class NewKeyFiles {
         }
         WalKeyFile made = WalKeyFile.of(header);
         if (range != null) {
-            SecretBytes key = wrapping.key(TdeFiles.WAL_KEYS);
+            SecretBytes key = wrapping.key(TdeFiles.WAL_KEYS, PrincipalKeyHeader.Info.SERVER);
             made = made.append(Kind.ENCRYPTED, range.start(), range.key(), key, random);
         }
         versions.add(header.version());

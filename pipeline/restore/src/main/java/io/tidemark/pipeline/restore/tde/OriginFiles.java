@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /**
  * The origin's key files from all captures of a backup. The newest file of each database is restored. Of all other files only
@@ -23,7 +25,7 @@ import java.util.TreeMap;
  */
 final class OriginFiles {
     private final EncryptedFiles encrypted;
-    private final Need need;
+    private final LongFunction<Need> needs;
     private final Set<RelFileLocator> opened;
     // newest first; only the newest is complete
     private final List<TdeFiles> captured = new ArrayList<>();
@@ -44,9 +46,10 @@ final class OriginFiles {
     /** The key of a relation, as one capture has it. Other captures may have the same key. */
     record Wanted(Capture capture, RelationKeyFile.Entry entry) {}
 
-    OriginFiles(EncryptedFiles encrypted, Need need) {
+    /** @param needs by database */
+    OriginFiles(EncryptedFiles encrypted, LongFunction<Need> needs) {
         this.encrypted = encrypted;
-        this.need = need;
+        this.needs = needs;
         this.opened = encrypted.allOpened();
     }
 
@@ -58,11 +61,12 @@ final class OriginFiles {
      */
     void accept(Capture capture, TdeFiles files) {
         captured.add(captured.isEmpty() ? files : files.within(Scope.WAL));
-        Set<RelFileLocator> openedWithThis = need == Need.OF_ENCRYPTED_RELATIONS
-                ? Set.of()
-                : encrypted.opened().getOrDefault(capture, Set.of());
+        Set<RelFileLocator> openedWithThis = encrypted.opened().getOrDefault(capture, Set.of()).stream()
+                .filter(relation -> needs.apply(relation.database()) != Need.OF_ENCRYPTED_RELATIONS)
+                .collect(Collectors.toSet());
         for (long database : files.databases()) {
             files.relationKeys(database).ifPresent(file -> {
+                Need need = needs.apply(database);
                 boolean comesBack = relationKeys.putIfAbsent(database, file) == null;
                 for (RelationKeyFile.Entry entry : file.entries()) {
                     RelFileLocator relation = new RelFileLocator(entry.tablespace(), database, entry.relation());

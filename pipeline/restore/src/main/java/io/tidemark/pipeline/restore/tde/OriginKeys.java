@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ final class OriginKeys implements AutoCloseable {
             CaptureReader reader,
             KeyOpening opening,
             EncryptedFiles encrypted,
-            OriginFiles.Need need,
+            LongFunction<OriginFiles.Need> need,
             UnaryOperator<TdeFiles> completion) {
         OriginFiles files = new OriginFiles(encrypted, need);
         encrypted.captures().forEach(capture -> files.accept(capture, files(reader, capture)));
@@ -80,7 +81,7 @@ final class OriginKeys implements AutoCloseable {
         }
     }
 
-    private static TdeFiles files(CaptureReader reader, Capture capture) {
+    static TdeFiles files(CaptureReader reader, Capture capture) {
         return await(reader.files(capture.node(), capture.capture())
                 .onErrorMap(
                         ObjectMissing.class,
@@ -218,7 +219,10 @@ final class OriginKeys implements AutoCloseable {
                 why.reason(),
                 "the keys of " + which + ", are not kept in the repository (" + capture
                         + "), and the principal key that would decrypt them is not available: " + why.getMessage(),
-                "say where it is: cluster.<name>.tde.providers, or --repository for one that keeps them",
+                "say where it is: cluster.<name>.tde.providers, or --repository for one that keeps them"
+                        + (encrypted.asFound().contains(first)
+                                ? "; this backup was taken without that key, so choose an earlier one with --backup, or leave the database out with --database"
+                                : "; --new-internal-keys does without them"),
                 why);
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.wal.CopyKey;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
 import io.tidemark.pipeline.wal.ReplayRules;
@@ -34,13 +35,15 @@ final class OwnWal implements AutoCloseable {
 
     private final Lsn redo;
     private final CreatedTablespaces tablespaces;
+    private final RestoredKeyRules fixed;
     private final @Nullable Rewrapped keys;
 
     /**
      * @param redo where replay begins
      * @param keys given; null if the copy keeps the origin's principal key, or has none
      */
-    OwnWal(Lsn redo, CreatedTablespaces tablespaces, @Nullable Rewrapped keys) {
+    OwnWal(Lsn redo, CreatedTablespaces tablespaces, RestoredKeyRules fixed, @Nullable Rewrapped keys) {
+        this.fixed = fixed;
         this.redo = redo;
         this.tablespaces = tablespaces;
         this.keys = keys;
@@ -97,14 +100,16 @@ final class OwnWal implements AutoCloseable {
                 ? WalChanges.of(
                         segment,
                         size,
-                        new ReplayRules(keys == null ? null : keys.of(segment), tablespaces),
+                        new ReplayRules(
+                                keys == null ? null : keys.of(segment), fixed.on(segment.timeline()), tablespaces),
                         Flux.defer(plain))
                 : Mono.just(WalChanges.NONE);
     }
 
     /** Returns the rules for a segment of the old cluster. Its tablespaces stay as they are, because only the same cluster replays them. */
     ReplayRules rulesOfOld(WalSegmentName segment) {
-        return new ReplayRules(keys == null ? null : keys.of(segment), CreatedTablespaces.AS_RECORDED);
+        return new ReplayRules(
+                keys == null ? null : keys.of(segment), fixed.on(segment.timeline()), CreatedTablespaces.AS_RECORDED);
     }
 
     @Override

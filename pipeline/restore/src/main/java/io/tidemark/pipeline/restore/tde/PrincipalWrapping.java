@@ -3,111 +3,114 @@ package io.tidemark.pipeline.restore.tde;
 import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.SecretBytes;
-import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.tde.keys.KeyFileVersion;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
-import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.tde.TdeFiles;
+import io.tidemark.pipeline.tde.replay.KeyChange;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
+import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
+import io.tidemark.pipeline.wal.FixedKeys;
+import io.tidemark.pipeline.wal.SegmentRewriter;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** The two ways to wrap the keys of a restored server. */
-final class PrincipalWrapping {
-    private PrincipalWrapping() {}
+/**
+ * The principal keys with which the key files of a restored server are wrapped: the origin's, or its own.
+ *
+ * @param origins lent, by the names of the files that keep the origin's key and need it
+ * @param own lent
+ * @param usual what happens to the keys in a file that keeps the origin's principal key
+ * @param version the version of the relations' key files on the server
+ */
+record PrincipalWrapping(
+        Map<String, FetchedKey> origins,
+        OwnKeys own,
+        Keep usual,
+        KeyFileVersion version,
+        Instant now,
+        SecureRandom random) {
+    private static final long DEFAULT = PrincipalKeyHeader.Info.DEFAULT;
 
-    /**
-     * Keeps the origin's principal keys.
-     *
-     * @param keys lent, by the names of the files that need one
-     */
-    static NewKeyFiles.Wrapping origins(Map<String, FetchedKey> keys, NewKeyFiles.Keep keep) {
-        return new NewKeyFiles.Wrapping() {
-            @Override
-            public PrincipalKeyHeader header(PrincipalKeyHeader origins) {
-                return origins;
-            }
+    /** What happens to keys that are already wrapped. */
+    enum Keep {
+        AS_WRAPPED,
+        WRAPPED_ANEW
+    }
 
-            @Override
-            public SecretBytes key(String file) {
-                return requireNonNull(keys.get(file), file).bytes();
-            }
+    /** Returns the header for a file that had this header on the origin. */
+    PrincipalKeyHeader header(PrincipalKeyHeader before) {
+        long database = before.info().database();
+        return own.of(database)
+                .map(key -> key.header(before.version(), database, now, random))
+                .orElse(before);
+    }
 
-            @Override
-            public NewKeyFiles.Keep keep() {
-                return keep;
-            }
+    /** Returns the key that has signed the header of a file, lent. */
+    SecretBytes key(String file, long database) {
+        return own.of(database)
+                .map(key -> key.key().fetched())
+                .orElseGet(() -> requireNonNull(origins.get(file), file))
+                .bytes();
+    }
 
-            @Override
-            public Map<String, byte[]> more() {
-                return Map.of();
-            }
-        };
+    Keep keep(long database) {
+        return own.of(database).isPresent() ? Keep.WRAPPED_ANEW : usual;
     }
 
     /**
-     * Wraps all keys with another principal key, which also becomes the default key. A database that gets its first principal
-     * key in the WAL needs a default key, even if that WAL record cannot be rewritten.
+     * Returns further files, by name. They replace files of the origin, except for those that have keys of relations.
      *
-     * @param key lent
-     * @param version the version of the relations' key files on the server
-     * @param through the timeline that is replayed. Its records about the origin's keys have no effect on this server
+     * <p>A key for all also becomes the default key. A database that gets its first principal key in the WAL needs a default key, even
+     * if that WAL record cannot be rewritten.
      */
-    static NewKeyFiles.Wrapping under(
-            NewPrincipalKey key,
-            NewPrincipalKey.Placed placed,
-            KeyFileVersion version,
-            TimelineId through,
-            Instant now,
-            SecureRandom random) {
-        return new NewKeyFiles.Wrapping() {
-            @Override
-            public PrincipalKeyHeader header(PrincipalKeyHeader origins) {
-                return PrincipalKeyHeader.signed(
-                        origins.version(),
-                        key.info(origins.info().database(), placed.provider(), now),
-                        key.fetched().bytes(),
-                        random);
-            }
+    Map<String, byte[]> more(LaterKeyFiles later) {
+        Map<String, byte[]> files = new TreeMap<>(own.rings());
+        if (!own.isEmpty()) {
+            files.put(
+                    TdeFiles.providersName(PrincipalKeyHeader.Info.SERVER),
+                    own.providers().content());
+        }
+        own.ofAll().ifPresent(all -> {
+            files.put(
+                    TdeFiles.relationKeysName(DEFAULT),
+                    all.header(version, DEFAULT, now, random).content());
+            ReplayRewrite rewrite = new ReplayRewrite(
+                    all.provider().name(),
+                    own.providers().place(all.provider()),
+                    ReplayRewrite.Header.of(all.header(KeyFileVersion.TDE_4, DEFAULT, now, random)),
+                    later.through());
+            files.put(ReplayRewrite.FILE, rewrite.content());
+        });
+        own.ofDatabases()
+                .forEach((database, key) -> files.put(
+                        TdeFiles.relationKeysName(database),
+                        key.header(version, database, now, random).content()));
+        return files;
+    }
 
-            private PrincipalKeyHeader defaults(KeyFileVersion version) {
-                return PrincipalKeyHeader.signed(
-                        version,
-                        key.info(PrincipalKeyHeader.Info.DEFAULT, placed.provider(), now),
-                        key.fetched().bytes(),
-                        random);
-            }
-
-            @Override
-            public SecretBytes key(String file) {
-                return key.fetched().bytes();
-            }
-
-            @Override
-            public NewKeyFiles.Keep keep() {
-                return NewKeyFiles.Keep.WRAPPED_ANEW;
-            }
-
-            @Override
-            public Map<String, byte[]> more() {
-                ReplayRewrite rewrite = new ReplayRewrite(
-                        placed.provider().name(),
-                        placed.file().place(placed.provider()),
-                        ReplayRewrite.Header.of(defaults(KeyFileVersion.TDE_4)),
-                        through);
-                RelationKeyFile none = RelationKeyFile.of(
-                        defaults(version), List.of(), key.fetched().bytes(), random);
-                return Map.of(
-                        TdeFiles.providersName(PrincipalKeyHeader.Info.SERVER),
-                        placed.file().content(),
-                        TdeFiles.relationKeysName(PrincipalKeyHeader.Info.DEFAULT),
-                        none.content(),
-                        ReplayRewrite.FILE,
-                        rewrite.content());
-            }
-        };
+    /** Returns what replay must not change back. */
+    RestoredKeyRules rules(KeyRouting routing, LaterKeyFiles later) {
+        if (!routing.changesWal()) {
+            return new RestoredKeyRules(FixedKeys.NONE, later.through());
+        }
+        Map<Long, ByteBuffer> added = new HashMap<>();
+        own.ofDatabases().forEach((database, key) -> {
+            byte[] header = key.header(version, database, now, random).content();
+            added.put(database, ByteBuffer.wrap(header).position(header.length - SegmentRewriter.ADDED_KEY_BYTES));
+        });
+        Set<Lsn> records = later.replay().changes().stream()
+                .filter(change -> added.containsKey(change.database()))
+                .map(KeyChange::lsn)
+                .collect(Collectors.toSet());
+        return new RestoredKeyRules(
+                new FixedKeys(added, records, own.places(), routing.providersInWal()), later.through());
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.relation.RelationCipher;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.manifest.ClusterFacts;
@@ -22,13 +23,16 @@ import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.nio.channels.WritableByteChannel;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -49,6 +53,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     private final OwnWal ownWal;
     private final SortedMap<String, byte[]> files;
     private final List<String> remarks;
+    private final Map<String, Integer> ownBits;
     private InternalKeys onDisk = InternalKeys.none();
     private SortedMap<FilePath, CopyRings.Ring> rings = Collections.emptySortedMap();
     private SortedMap<FilePath, byte[]> ringRecords = Collections.emptySortedMap();
@@ -61,6 +66,7 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
      * @param ownWal given
      * @param files the files of {@code pg_tde/}
      * @param remarks what the user should know about the keys
+     * @param ownBits the lengths of the principal keys that take the place of the origin's, by their names
      */
     RestoredKeys(
             ClusterFacts cluster,
@@ -71,7 +77,9 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
             WalRangeTable wal,
             OwnWal ownWal,
             SortedMap<String, byte[]> files,
-            List<String> remarks) {
+            List<String> remarks,
+            Map<String, Integer> ownBits) {
+        this.ownBits = Map.copyOf(ownBits);
         this.relations = relations;
         this.cluster = cluster;
         this.stop = stop;
@@ -119,6 +127,26 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
 
     public List<String> remarks() {
         return remarks;
+    }
+
+    /** Returns the principal keys that the server has instead of the origin's. The predicate says which databases have one. */
+    List<NeededKey> ownKeys(LongPredicate isOwn) {
+        TdeFiles made = TdeFiles.of(files, Instant.EPOCH);
+        List<NeededKey> keys = new ArrayList<>();
+        new TreeMap<>(made.headers()).forEach((file, header) -> {
+            PrincipalKeyHeader.Info key = header.info();
+            if (isOwn.test(key.database())) {
+                keys.add(new NeededKey(
+                        List.of(file),
+                        Set.of(key.database()),
+                        PrincipalKeyHeader.Info.SERVER,
+                        made.provider(key).orElseThrow().name(),
+                        key.name(),
+                        /* stays= */ true,
+                        new KeyAnswer(KeyAnswer.State.GIVEN, ownBits.getOrDefault(key.name(), 0), null)));
+            }
+        });
+        return keys;
     }
 
     OriginKeys origin() {

@@ -5,10 +5,13 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.TableExport;
+import io.tidemark.pipeline.restore.tde.LackingKeys;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +29,7 @@ public record ExtractOperation(
     public Extracted run(RestoreRequest request, TableExport export, @Nullable Path pgDump) {
         export.requireWritable();
         try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
-            RestorePlan plan = copy.plan(request);
+            RestorePlan plan = plan(copy, request);
             if (plan.keys() != null) {
                 export.requirePlaintextAllowed();
             }
@@ -47,5 +50,33 @@ public record ExtractOperation(
                     running.plan().backup(),
                     running.recovered().end());
         }
+    }
+
+    /** The rows do not depend on pg_tde's keys. If the scratch server would lack one, it gets keys of its own. */
+    private RestorePlan plan(ScratchCopy copy, RestoreRequest request) {
+        if (request.destination().keys().principalKey() != null) {
+            return copy.plan(request);
+        }
+        RestorePlan plan;
+        try {
+            plan = copy.plan(request);
+        } catch (KeysFailed why) {
+            try {
+                return withoutOrigins(copy, request, String.valueOf(why.getMessage()));
+            } catch (UsageError withoutPgTde) {
+                why.addSuppressed(withoutPgTde);
+                throw why;
+            }
+        }
+        LackingKeys lacking = plan.keys() == null ? null : plan.keys().found().lacking();
+        return lacking == null ? plan : withoutOrigins(copy, request, lacking.what());
+    }
+
+    private RestorePlan withoutOrigins(ScratchCopy copy, RestoreRequest request, String why) {
+        RestorePlan plan = copy.plan(
+                copy.underThrowAwayKey(request.with(request.destination().keys().withNewInternalKeys())));
+        audience.remark(why
+                + "; the scratch server gets a throw-away principal key, which stays in memory, and new internal keys");
+        return plan;
     }
 }

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.Amcheck;
@@ -33,6 +34,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Restores into a scratch directory, recovers, checks the copy, and records the result in the repository. One use. */
@@ -111,7 +114,10 @@ public final class RehearseOperation {
                     context.clock().instant(),
                     failure == null,
                     host(),
-                    request.goal().target().describe(ZoneOffset.UTC),
+                    request.goal().target().describe(ZoneOffset.UTC)
+                            + (request.destination().keys().origins().contains(KeyChoice.Origins.LOST)
+                                    ? ", without pg_tde's principal keys"
+                                    : ""),
                     request.goal().databases(),
                     plan == null ? null : plan.backup(),
                     measured,
@@ -259,7 +265,9 @@ public final class RehearseOperation {
         place.keep();
         String stop =
                 ShellWord.of(program.resolveSibling("pg_ctl")) + " stop -m immediate -D " + ShellWord.of(place.data());
-        String remove = "rm -r " + ShellWord.of(place.root());
+        String remove = Stream.concat(Stream.of(place.root()), place.filesElsewhere().stream())
+                .map(ShellWord::of)
+                .collect(Collectors.joining(" ", "rm -r ", ""));
         return new KeptCopy(
                 place.root(),
                 log,

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.engine.operation.RestoreOperation;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.scratch.ScratchPlace;
@@ -64,12 +65,21 @@ final class ScratchCopy implements AutoCloseable {
     }
 
     /** Plans the restore into the scratch directory, whatever directory the request names. */
-    RestorePlan plan(RestoreRequest request) {
+    RestorePlan plan(RestoreRequest asked) {
+        KeyChoice keys = asked.destination().keys();
+        RestoreRequest request = keys.origins().contains(KeyChoice.Origins.LOST) && keys.principalKey() == null
+                ? underThrowAwayKey(asked)
+                : asked;
         RestorePlan plan = restore.plan(request.within(place.data(), place.tablespaces()));
         if (request.goal().target().kind() != RecoveryTarget.Kind.LATEST) {
             plan.draft().stop().requireValidDatabases();
         }
         return plan;
+    }
+
+    /** Returns the same request with a principal key that is forgotten with this copy. */
+    RestoreRequest underThrowAwayKey(RestoreRequest request) {
+        return request.with(request.destination().keys().withPrincipalKey(place.throwAwayKey(context.random())));
     }
 
     /** Fails if this host cannot run the plan. Returns the server's program. */
