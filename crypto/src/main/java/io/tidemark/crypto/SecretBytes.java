@@ -3,6 +3,7 @@ package io.tidemark.crypto;
 import static java.util.Objects.requireNonNull;
 
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Arrays;
 
 /**
@@ -21,6 +22,13 @@ public final class SecretBytes implements AutoCloseable {
     /** Copies the bytes. The caller still owns its own array, and wipes it. */
     public static SecretBytes copyOf(byte[] bytes) {
         return new SecretBytes(bytes.clone());
+    }
+
+    /** Returns a new secret of so many random bytes. */
+    public static SecretBytes random(int length, SecureRandom random) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return new SecretBytes(bytes);
     }
 
     public int length() {

@@ -212,8 +212,12 @@ final class RecordedCluster {
 
     /** Runs a command in this process. */
     Ended run(String... words) {
-        String[] all = Stream.concat(Stream.of(words), settings.stream().map("--set="::concat))
-                .toArray(String[]::new);
+        return runOnNewHost(Stream.concat(Stream.of(words), settings.stream().map("--set="::concat))
+                .toArray(String[]::new));
+    }
+
+    /** Does the same without the settings of this cluster. */
+    Ended runOnNewHost(String... all) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, /* autoFlush= */ true, StandardCharsets.UTF_8);
         Invocation invocation = Commands.parse(all);

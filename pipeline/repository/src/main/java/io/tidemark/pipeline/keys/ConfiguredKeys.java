@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.crypto.keyset.RecoveryPublicKey;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
+import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -140,6 +142,11 @@ public final class ConfiguredKeys {
         return source.provider();
     }
 
+    /** Stores a principal key of pg_tde at a provider in {@code keys.provider}, as {@link PrincipalKeyStore#store} says. */
+    public void storePrincipalKey(String provider, String name, SecretBytes key) {
+        source(provider).store().store(name, key);
+    }
+
     /**
      * Returns the same provider for use instead of one of pg_tde's. If it is a file, it may be the server's own key ring.
      *
@@ -216,7 +223,7 @@ public final class ConfiguredKeys {
 
     private KeySource source(KeyProviderSettings provider, KeyServers servers) {
         return provider instanceof KeyProviderSettings.FromFile file
-                ? KeySource.file(file(file))
+                ? KeySource.file(file(file), file.file())
                 : servers.cached(provider, settings.cache());
     }
 

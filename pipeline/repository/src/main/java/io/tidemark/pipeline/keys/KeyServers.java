@@ -71,7 +71,7 @@ public final class KeyServers implements AutoCloseable {
 
     private KeySource kmip(KeyProviderSettings.InKmip settings) {
         KmipKeyProvider provider = new KmipKeyProvider(settings, kmipClients(), timers(), random, events.get());
-        return new KeySource(RecipientKind.KMIP, provider, provider, provider);
+        return new KeySource(RecipientKind.KMIP, provider, provider, provider, provider);
     }
 
     private KeySource vault(KeyProviderSettings.InVault settings) {
@@ -85,7 +85,7 @@ public final class KeyServers implements AutoCloseable {
                 settings.dataDirectory());
         VaultKeyProvider provider =
                 new VaultKeyProvider(settings.name(), place, () -> loops.get().connecting(), files, timers(), random);
-        return new KeySource(RecipientKind.VAULT, provider, null, provider);
+        return new KeySource(RecipientKind.VAULT, provider, null, provider, provider);
     }
 
     /**

@@ -3,7 +3,10 @@ package io.tidemark.pipeline.keys;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
+import io.tidemark.pipeline.keys.provider.KeyRingFile;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
+import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,20 +15,22 @@ import org.jspecify.annotations.Nullable;
  * @param kind the kind of recipient that its keys make
  * @param wrapper encrypts with keys that may not leave the server; null if the provider cannot do that
  * @param creator creates keys; null if the provider cannot do that
+ * @param store takes principal keys of pg_tde
  */
 record KeySource(
         RecipientKind kind,
         KeyProvider provider,
         @Nullable KeyWrapper wrapper,
-        @Nullable KeyCreator creator) {
+        @Nullable KeyCreator creator,
+        PrincipalKeyStore store) {
 
-    static KeySource file(KeyProvider provider) {
-        return new KeySource(RecipientKind.FILE, provider, null, null);
+    static KeySource file(KeyProvider provider, Path file) {
+        return new KeySource(RecipientKind.FILE, provider, null, null, new KeyRingFile(file));
     }
 
     /** Returns the same source, but with another provider that fetches its keys. */
     KeySource with(KeyProvider other) {
-        return new KeySource(kind, other, wrapper, creator);
+        return new KeySource(kind, other, wrapper, creator, store);
     }
 
     Identity identity() {

@@ -8,6 +8,7 @@ import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
@@ -93,13 +94,37 @@ public final class RecoverySheet {
         if (place instanceof RepositoryPlace.Bucket) {
             lines.add("  export AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET");
         }
-        lines.add("  tidemark restore --config /dev/null --to /PATH/DATA --start \\");
+        lines.addAll(command(settings, List.of()));
+        lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
+        lines.add("");
+        lines.add(
+                "If pg_tde encrypts the cluster, that command needs pg_tde's key server or key ring. If these are lost,");
+        lines.add(
+                "use this one. It creates a new principal key in /PATH/keyring, outside of /PATH/DATA. Back that file up.");
+        lines.addAll(command(settings, newPrincipalKey(report, configuration)));
+        lines.add("");
+        lines.add("Both make a copy. docs/disaster-recovery.md says how it becomes production again.");
+        return lines;
+    }
+
+    /** @param more lines with further options */
+    private static List<String> command(List<String> settings, List<String> more) {
+        List<String> lines =
+                new ArrayList<>(List.of("  tidemark restore --config /dev/null --to /PATH/DATA --start \\"));
+        more.forEach(options -> lines.add("    " + options + " \\"));
         settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
         lines.add("    --set keys.recovery-key=/PATH/recovery.key");
-
-        lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
-        lines.add("That makes a copy. docs/disaster-recovery.md says how it becomes production again.");
         return lines;
+    }
+
+    private static List<String> newPrincipalKey(InitReport report, EffectiveConfiguration configuration) {
+        // If the repository does not keep pg_tde's internal keys, they are lost together with the principal key.
+        boolean kept =
+                configuration.configuration().cluster(report.cluster()).tde().internalKeys()
+                        == TdeSettings.InternalKeys.KEPT;
+        return List.of(
+                "--principal-key keyring:recovered --create-principal-key" + (kept ? "" : " --new-internal-keys"),
+                "--set keys.provider.keyring.file=/PATH/keyring");
     }
 
     private static List<String> withoutTidemark(InitReport report, RepositoryPlace place) {

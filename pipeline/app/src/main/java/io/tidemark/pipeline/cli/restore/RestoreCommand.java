@@ -64,6 +64,9 @@ public final class RestoreCommand implements Verb {
     RestoreOptions asked = new RestoreOptions();
 
     @Mixin
+    KeyCreationOption creation = new KeyCreationOption();
+
+    @Mixin
     StartOptions starting = new StartOptions();
 
     /** The server that a standby will follow, if another program sets its {@code primary_conninfo}. */
@@ -132,8 +135,8 @@ public final class RestoreCommand implements Verb {
         List<String> configuration =
                 CarriedConfiguration.words(context.options(), context.effective(), context.workingDirectory());
         UndoneStatement statement = asked.before(times);
-        try (RestoreOperation operation =
-                new RestoreOperation(context, asOf.apply(context, repositories), expected, configuration)) {
+        try (RestoreOperation operation = new RestoreOperation(
+                context, asOf.apply(context, repositories), expected, configuration, creation.keysOf(request))) {
             TurningPoint point = statement == null
                     ? null
                     : operation.turningPoint(

@@ -34,6 +34,7 @@ import io.tidemark.pipeline.restore.draft.SystemChoice;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.history.Restorable;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
+import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
@@ -58,6 +59,7 @@ public final class RestoreOperation implements AutoCloseable {
     private final @Nullable RootExpectation root;
     private final List<Repository> opened = new CopyOnWriteArrayList<>();
     private final Restore restore;
+    private final PrincipalKeyCreation creation;
     private @Nullable List<Restore.Offer> offers;
     private SystemChoice.Stranger stranger = SystemChoice.Stranger.IGNORED;
 
@@ -71,7 +73,18 @@ public final class RestoreOperation implements AutoCloseable {
             List<String> repositories,
             @Nullable RootExpectation root,
             List<String> configuration) {
+        this(context, repositories, root, configuration, List.of());
+    }
+
+    /** @param toCreate the principal keys that {@link #run} creates first, unless they exist */
+    public RestoreOperation(
+            CommandContext context,
+            List<String> repositories,
+            @Nullable RootExpectation root,
+            List<String> configuration,
+            List<KeyChoice.Named> toCreate) {
         this.context = context;
+        this.creation = new PrincipalKeyCreation(context, toCreate);
         this.cluster = context.cluster();
         this.root = root;
         List<String> carried = new ArrayList<>(configuration);
@@ -113,7 +126,8 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** Returns how the request can be met. Writes nothing. */
     public RestorePlan plan(RestoreRequest request) {
-        return restore.plan(request, offers(), systemChoice());
+        creation.requireOutside(request.destination().directory());
+        return creation.announcedIn(restore.plan(request, offers(), systemChoice()));
     }
 
     /** Makes the data directory count as production in later plans, even if no repository knows it. */
@@ -173,7 +187,11 @@ public final class RestoreOperation implements AutoCloseable {
 
     /** @param anew gets each new plan if a repository fails and another one takes over */
     public Restore.Done run(RestorePlan plan, Progress progress, Consumer<RestorePlan> anew) {
-        return restore.run(plan, offers(), progress, anew);
+        List<String> created = creation.create(plan);
+        Restore.Done done = restore.run(plan, offers(), progress, anew);
+        return new Restore.Done(
+                done.plan(),
+                Stream.concat(done.remarks().stream(), created.stream()).toList());
     }
 
     private List<Restore.Offer> offers() {
@@ -270,9 +288,10 @@ public final class RestoreOperation implements AutoCloseable {
         return new KeySources(
                 context.principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), cluster.dataDirectory()),
                 context.configuration().keys().providers(),
-                name -> context.keys().provider(name),
+                creation::provider,
                 context.random(),
-                context.files());
+                context.files(),
+                creation.providers());
     }
 
     private static RangeReading reading(Configuration configuration) {

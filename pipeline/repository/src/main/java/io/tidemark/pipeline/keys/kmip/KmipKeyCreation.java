@@ -4,8 +4,10 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
+import io.tidemark.kmip.KeyMaterial;
 import io.tidemark.kmip.KmipException;
 import io.tidemark.kmip.UniqueIdentifier;
+import io.tidemark.kmip.message.RequestPayload;
 import io.tidemark.kmip.message.attribute.Attribute;
 import io.tidemark.kmip.message.attribute.Attributes;
 import io.tidemark.kmip.message.attribute.CryptographicAlgorithm;
@@ -15,6 +17,7 @@ import io.tidemark.kmip.message.attribute.UsageMask;
 import io.tidemark.kmip.message.operation.Activate;
 import io.tidemark.kmip.message.operation.Create;
 import io.tidemark.kmip.message.operation.Locate;
+import io.tidemark.kmip.message.operation.Register;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -27,7 +30,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a key for Tidemark and activates it. Most servers accept a second key with the same name. So the name is searched
+ * Creates a key for Tidemark and activates it, or registers a principal key for pg_tde. Most servers accept a second key with the same name. So the name is searched
  * before and after the creation. A process that then finds another key renames its own and searches again. If two processes
  * create the key at the same time, both may have to try again, but they never leave two keys with this name.
  *
@@ -57,10 +60,40 @@ final class KmipKeyCreation {
      * never counts as one without the key.
      */
     Outcome create(KeyReference reference) {
-        return attempt(reference, 1);
+        Create request = new Create(Attributes.of(
+                Attribute.algorithm(CryptographicAlgorithm.AES),
+                Attribute.lengthBits(BITS),
+                Attribute.usage(ENCRYPT_AND_DECRYPT),
+                // The name is cut in the same way as in a search.
+                Attribute.pgTdeName(String.valueOf(reference.key()))));
+        return attempt(reference, request, Use.REPOSITORY, 1);
     }
 
-    private Outcome attempt(KeyReference reference, int attempt) {
+    /**
+     * Registers the key if there is none with its name, and fails as {@link #create}. The key is not activated, so this needs no
+     * right that pg_tde itself does not need.
+     *
+     * @param key lent
+     */
+    Outcome register(KeyReference reference, KeyMaterial key) {
+        return attempt(
+                reference, Register.aes(key, ENCRYPT_AND_DECRYPT, String.valueOf(reference.key())), Use.PG_TDE, 1);
+    }
+
+    /** What a key is for. */
+    private enum Use {
+        REPOSITORY("keys.recipients"),
+        PG_TDE("--principal-key");
+
+        /** Where the user names such a key. */
+        final String namedIn;
+
+        Use(String namedIn) {
+            this.namedIn = namedIn;
+        }
+    }
+
+    private Outcome attempt(KeyReference reference, RequestPayload<UniqueIdentifier> request, Use use, int attempt) {
         if (attempt > MOST_ATTEMPTS) {
             throw new KeysFailed(
                     Reason.AMBIGUOUS,
@@ -70,23 +103,25 @@ final class KmipKeyCreation {
         }
         List<UniqueIdentifier> ids = await(search.located(reference));
         if (ids.size() > 1) {
-            throw several(ids, reference);
+            throw several(ids, reference, use);
         }
         if (ids.size() == 1) {
-            makeReady(ids.get(0), reference);
+            if (use == Use.REPOSITORY) {
+                makeReady(ids.get(0), reference);
+            }
             return Outcome.PRESENT;
         }
         try {
             requireNotArchived(reference);
-            return createAlone(reference) ? Outcome.MADE : attempt(reference, attempt + 1);
+            return createAlone(reference, request, use) ? Outcome.MADE : attempt(reference, request, use, attempt + 1);
         } catch (KmipException refused) {
             if (!KmipFailure.isNameTaken(refused)) {
                 throw refused;
             }
             if (attempt > 1) {
-                throw anothers(reference, refused);
+                throw anothers(reference, use, refused);
             }
-            return attempt(reference, attempt + 1);
+            return attempt(reference, request, use, attempt + 1);
         }
     }
 
@@ -100,30 +135,27 @@ final class KmipKeyCreation {
     }
 
     /** The failure if the server says that the name exists, but does not show the key. */
-    private static KeysFailed anothers(KeyReference reference, KmipException taken) {
+    private static KeysFailed anothers(KeyReference reference, Use use, KmipException taken) {
         return new KeysFailed(
                 Reason.AMBIGUOUS,
                 "the server refuses a second " + reference.described() + ", but does not show us the first one: "
                         + KmipRefusals.said(taken),
                 "the first one belongs to another owner, or was destroyed. Nothing was made: name another key in "
-                        + "keys.recipients",
+                        + use.namedIn,
                 taken);
     }
 
-    /** Creates a key and activates it. Returns false if another process has created one too; our key is then set aside. */
-    private boolean createAlone(KeyReference reference) {
-        UniqueIdentifier own = await(server.ask(new Create(Attributes.of(
-                Attribute.algorithm(CryptographicAlgorithm.AES),
-                Attribute.lengthBits(BITS),
-                Attribute.usage(ENCRYPT_AND_DECRYPT),
-                // The name is cut in the same way as in a search.
-                Attribute.pgTdeName(String.valueOf(reference.key()))))));
+    /** Creates a key, and activates it if it is for a repository. Returns false if another process has created one too; our key is then set aside. */
+    private boolean createAlone(KeyReference reference, RequestPayload<UniqueIdentifier> request, Use use) {
+        UniqueIdentifier own = await(server.ask(request));
         if (!await(search.located(reference)).equals(List.of(own))) {
             setAside(own, reference);
             return false;
         }
         try {
-            activate(own);
+            if (use == Use.REPOSITORY) {
+                activate(own);
+            }
             return true;
         } catch (KmipException refused) {
             throw halfMade(own, reference, refused);
@@ -201,7 +233,7 @@ final class KmipKeyCreation {
         }
     }
 
-    private KeysFailed several(List<UniqueIdentifier> ids, KeyReference reference) {
+    private KeysFailed several(List<UniqueIdentifier> ids, KeyReference reference, Use use) {
         List<String> found = new ArrayList<>();
         for (UniqueIdentifier id : ids) {
             Optional<State> state = await(reading.found(id, reference)).state();
@@ -210,7 +242,7 @@ final class KmipKeyCreation {
         return new KeysFailed(
                 Reason.AMBIGUOUS,
                 found.size() + " keys have the name \"" + reference.key() + "\": " + KeySearch.some(found),
-                "an interrupted run may have left one. Name another key in keys.recipients, or rename all except "
+                "an interrupted run may have left one. Name another key in " + use.namedIn + ", or rename all except "
                         + "the one in use, whose identifier `tidemark keys status` shows",
                 null);
     }

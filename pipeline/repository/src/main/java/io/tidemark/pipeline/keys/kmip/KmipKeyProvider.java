@@ -3,7 +3,9 @@ package io.tidemark.pipeline.keys.kmip;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.sequential;
 
+import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
+import io.tidemark.kmip.KeyMaterial;
 import io.tidemark.kmip.KmipException;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.event.EventLog;
@@ -13,8 +15,10 @@ import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyWrapper;
+import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -24,7 +28,7 @@ import reactor.core.scheduler.Scheduler;
  * way. A compromised key is fetched with a warning. A destroyed key is reported as lost. If a key may not leave the server, the
  * server encrypts and decrypts with it.
  */
-public final class KmipKeyProvider implements KeyProvider, KeyCreator, KeyWrapper {
+public final class KmipKeyProvider implements KeyProvider, KeyCreator, PrincipalKeyStore, KeyWrapper {
     /**
      * The beginning of the name of a key that was created while another process did the same. The key's identifier follows. A
      * keyset may be encrypted with such a key.
@@ -74,6 +78,17 @@ public final class KmipKeyProvider implements KeyProvider, KeyCreator, KeyWrappe
     public Outcome create(String key) {
         KeyReference reference = KeyReference.named(key);
         return await(told(limit.on(ready(sequential(() -> making.create(reference)))), reference));
+    }
+
+    @Override
+    public Outcome store(String name, SecretBytes key) {
+        KeyReference reference = KeyReference.named(name);
+        byte[] raw = key.copy(KeyAccess.insecure());
+        try (KeyMaterial material = KeyMaterial.copyOf(raw)) {
+            return await(told(limit.on(ready(sequential(() -> making.register(reference, material)))), reference));
+        } finally {
+            Arrays.fill(raw, (byte) 0);
+        }
     }
 
     @Override

@@ -2,20 +2,18 @@ package io.tidemark.pipeline.keys.vault;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.security.SecureRandom;
+import io.tidemark.crypto.KeyAccess;
+import io.tidemark.crypto.SecretBytes;
 import java.util.Arrays;
 import java.util.Base64;
 
 /** Makes the request body for a new key, in the form that pg_tde writes. It has the condition that no such key exists. */
 final class NewKey {
-    private static final int BYTES = 32;
-
     private NewKey() {}
 
-    /** Returns the body. The caller owns it and overwrites it after use. */
-    static byte[] json(SecureRandom random) {
-        byte[] key = new byte[BYTES];
-        random.nextBytes(key);
+    /** Returns the body for a key, which is lent. The caller owns the body and overwrites it after use. */
+    static byte[] json(SecretBytes secret) {
+        byte[] key = secret.copy(KeyAccess.insecure());
         byte[] base64 = Base64.getEncoder().encode(key);
         byte[] before = "{\"options\":{\"cas\":0},\"data\":{\"key\":\"".getBytes(US_ASCII);
         byte[] after = "\"}}".getBytes(US_ASCII);

@@ -2,12 +2,12 @@ package io.tidemark.pipeline.keys.vault;
 
 import static io.tidemark.pipeline.control.Await.await;
 
+import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.KeyCreator.Outcome;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,34 +20,33 @@ final class VaultKeyCreation {
     private final VaultPlace place;
     private final VaultSession session;
     private final VaultRefusals refusals;
-    private final SecureRandom random;
 
-    VaultKeyCreation(VaultPlace place, VaultSession session, VaultRefusals refusals, SecureRandom random) {
+    VaultKeyCreation(VaultPlace place, VaultSession session, VaultRefusals refusals) {
         this.place = place;
         this.session = session;
         this.refusals = refusals;
-        this.random = random;
     }
 
     /**
      * Creates the key, if this cannot endanger other keys.
      *
+     * @param key lent
      * @param missing why the key could not be read: it does not exist, or our token may not read it
      */
-    Outcome create(KeyReference reference, MountVersion version, KeysFailed missing) {
+    Outcome create(KeyReference reference, SecretBytes key, MountVersion version, KeysFailed missing) {
         return switch (version) {
-            case TWO -> write(reference);
+            case TWO -> write(reference, key);
             case ONE -> throw refusals.versionOneCannotCreate(reference);
             case UNKNOWN ->
                 throw VaultSession.isDenied(missing) ? missing : refusals.unknownStoreCannotCreate(reference);
         };
     }
 
-    private Outcome write(KeyReference reference) {
+    private Outcome write(KeyReference reference, SecretBytes key) {
         String path = KeyPath.of(place.mount(), reference);
         try {
             return await(session.<Outcome>ask(
-                    token -> VaultRequest.post(place, path, token, NewKey.json(random)),
+                    token -> VaultRequest.post(place, path, token, NewKey.json(key)),
                     (answer, read, told) -> created(answer, read, reference, told)));
         } catch (KeysFailed failure) {
             if (VaultSession.isDenied(failure) && mayCreateOnly(reference)) {

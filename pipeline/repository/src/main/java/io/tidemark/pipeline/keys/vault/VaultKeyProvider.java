@@ -13,6 +13,7 @@ import io.tidemark.pipeline.keys.provider.KeyCreator;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
+import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
@@ -28,12 +29,15 @@ import reactor.core.scheduler.Scheduler;
  * <p>Token and trusted certificates are read for each request. If the token is refused and its file has a new one, the request
  * is sent again.
  */
-public final class VaultKeyProvider implements KeyProvider, KeyCreator {
+public final class VaultKeyProvider implements KeyProvider, KeyCreator, PrincipalKeyStore {
+    private static final int KEY_BYTES = 32;
+
     private final String name;
     private final VaultPlace place;
     private final VaultRefusals refusals;
     private final VaultSession session;
     private final VaultKeyCreation making;
+    private final SecureRandom random;
 
     /**
      * @param connecting gives a Netty bootstrap with event loops and without a name resolver
@@ -56,7 +60,8 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator {
                 refusals,
                 files,
                 new TimeLimit(place.deadline(), timers));
-        this.making = new VaultKeyCreation(place, session, refusals, random);
+        this.making = new VaultKeyCreation(place, session, refusals);
+        this.random = random;
     }
 
     @Override
@@ -82,17 +87,24 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator {
                         .onErrorMap(KeysFailed.class, failure -> failure.isTransient() ? failure : gone));
     }
 
-    /** Reads the key before it writes, so that a token without the right to change an existing key works too. */
     @Override
     public Outcome create(String key) {
+        try (SecretBytes bytes = SecretBytes.random(KEY_BYTES, random)) {
+            return store(key, bytes);
+        }
+    }
+
+    /** Reads the key before it writes, so that a token without the right to change an existing key works too. */
+    @Override
+    public Outcome store(String key, SecretBytes bytes) {
         try {
-            return createUnlessThere(KeyReference.named(key));
+            return createUnlessThere(KeyReference.named(key), bytes);
         } catch (KeysFailed failure) {
             throw refusals.of(failure);
         }
     }
 
-    private Outcome createUnlessThere(KeyReference reference) {
+    private Outcome createUnlessThere(KeyReference reference, SecretBytes key) {
         try {
             awaitDone(fetchOnce(reference).doOnNext(FetchedKey::close));
             return Outcome.PRESENT;
@@ -100,7 +112,7 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator {
             if (!isNotSeen(missing)) {
                 throw missing;
             }
-            return making.create(reference, await(version()), missing);
+            return making.create(reference, key, await(version()), missing);
         }
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.keys.vault.VaultBench.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
@@ -198,6 +199,16 @@ final class VaultKeyProviderTest extends KeyProviderContract {
         FetchedKey made = one(provider.fetch(KeyReference.named("tidemark-new")));
         assertThat(made.bytes().length()).isEqualTo(32);
         assertThat(bench.vault.fields("tidemark-new")).matches("\"key\":\"[A-Za-z0-9+/]{43}=\"");
+    }
+
+    @Test
+    void store_principalKey_isWrittenAsPgTdeDoes_andNeverReplaced() {
+        VaultKeyProvider provider = bench.provider();
+
+        assertThat(provider.store("fresh", SecretBytes.copyOf(new byte[16]))).isEqualTo(KeyCreator.Outcome.MADE);
+        assertThat(provider.store("fresh", SecretBytes.copyOf(new byte[32]))).isEqualTo(KeyCreator.Outcome.PRESENT);
+
+        assertThat(bench.vault.fields("fresh")).isEqualTo("\"key\":\"AAAAAAAAAAAAAAAAAAAAAA==\"");
     }
 
     @Test

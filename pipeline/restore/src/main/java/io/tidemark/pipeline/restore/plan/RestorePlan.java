@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.restore.plan;
 
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.event.Progress;
@@ -13,10 +16,14 @@ import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.server.AutoConf;
+import io.tidemark.pipeline.restore.server.EncryptionSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * What a restore will do. {@code Restore.plan} has found every pack and every WAL segment on the way to the target by name, has looked
@@ -52,6 +59,31 @@ public record RestorePlan(
         repositories = List.copyOf(repositories);
         settings = List.copyOf(settings);
         notes = List.copyOf(notes);
+    }
+
+    /** Returns the same plan, with these notes before the others. */
+    public RestorePlan withNotes(List<String> first) {
+        List<String> all = Stream.concat(first.stream(), notes.stream()).toList();
+        return new RestorePlan(
+                request, draft, survey, places, start, repositories, settings, all, keys, databases, old);
+    }
+
+    /**
+     * Returns the cipher for which the restored server will make keys. pg_tde warns of a principal key of another length. This
+     * may read the configuration in the backup.
+     */
+    public InternalKey.Cipher serverCipher(Scheduler cpu) {
+        String value = settings.stream()
+                .filter(setting -> setting.name().equals(EncryptionSettings.CIPHER))
+                .map(ServerSetting::value)
+                .findFirst()
+                .or(() -> AutoConf.line(
+                                EncryptionSettings.CIPHER, await(new SmallFiles(draft, survey, cpu).configuration()))
+                        .map(AutoConf::value))
+                .orElse("");
+        return value.equalsIgnoreCase(InternalKey.Cipher.AES_256.toString())
+                ? InternalKey.Cipher.AES_256
+                : InternalKey.Cipher.AES_128;
     }
 
     /** The repository that the backup is read from. */

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import reactor.core.scheduler.Scheduler;
 
@@ -16,18 +17,30 @@ import reactor.core.scheduler.Scheduler;
  * @param providers returns one of these providers
  * @param random makes keys and initialization vectors
  * @param files the scheduler for reading key files
+ * @param toCreate the providers at which the restore creates a key before it writes. Their key rings need not exist yet
  */
 public record KeySources(
         PrincipalKeys origins,
         Map<String, KeyProviderSettings> settings,
         Function<String, KeyProvider> providers,
         SecureRandom random,
-        Scheduler files) {
+        Scheduler files,
+        Set<String> toCreate) {
     public KeySources {
         settings = Map.copyOf(settings);
+        toCreate = Set.copyOf(toCreate);
+    }
+
+    public KeySources(
+            PrincipalKeys origins,
+            Map<String, KeyProviderSettings> settings,
+            Function<String, KeyProvider> providers,
+            SecureRandom random,
+            Scheduler files) {
+        this(origins, settings, providers, random, files, Set.of());
     }
 
     KeySources withOrigins(PrincipalKeys others) {
-        return new KeySources(others, settings, providers, random, files);
+        return new KeySources(others, settings, providers, random, files, toCreate);
     }
 }

@@ -49,7 +49,7 @@ record NewPrincipalKey(KeyChoice.Named named, Options options, FetchedKey fetche
                     "--principal-key " + named + ": there is no keys.provider." + named.provider(),
                     "there are: " + String.join(", ", sources.settings().keySet()));
         }
-        return ProviderForServer.options(settings, named.key());
+        return ProviderForServer.options(settings, named.key(), sources.toCreate());
     }
 
     /**

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * Translates one of Tidemark's key providers into the options of pg_tde. If pg_tde cannot use the provider, the error says why,
@@ -23,20 +24,42 @@ final class ProviderForServer {
     /** pg_tde cuts longer names of keys at a KMIP server. */
     private static final int KMIP_NAME_BYTES = 250;
 
+    /** The key files of pg_tde have no room for longer names. */
+    private static final int NAME_BYTES = 255;
+
     private ProviderForServer() {}
 
-    /** Returns the options. Blocks, because it must read the file to tell a key ring from a file with one key. */
-    static Options options(KeyProviderSettings ours, String key) {
+    /**
+     * Returns the options. Blocks, because it must read the file to tell a key ring from a file with one key.
+     *
+     * @param toCreate the providers whose key rings may still be missing or empty
+     */
+    static Options options(KeyProviderSettings ours, String key, Set<String> toCreate) {
+        if (key.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES && !(ours instanceof InKmip)) {
+            throw refused(ours, "the key's name is longer than " + NAME_BYTES + " bytes", "choose a shorter name");
+        }
         // there are exactly three kinds; the compiler could check this only in later versions of Java
         if (ours instanceof FromFile file) {
-            return ring(file);
+            return toCreate.contains(file.name()) && isEmpty(file)
+                    ? new FileOptions(file.file().toString())
+                    : ring(file);
         }
         return ours instanceof InVault vault ? vault(vault) : kmip((InKmip) ours, key);
     }
 
+    private static boolean isEmpty(FromFile file) {
+        return Files.notExists(file.file()) || length(file) == 0;
+    }
+
     private static Options ring(FromFile file) {
+        if (isEmpty(file)) {
+            throw refused(
+                    file,
+                    file.file() + " is not a key ring: it is missing or empty",
+                    "--create-principal-key creates the key ring and the key");
+        }
         long length = length(file);
-        if (length == 0 || !KeyRing.canHave(length)) {
+        if (!KeyRing.canHave(length)) {
             throw refused(file, file.file() + " is not a key ring", "pg_tde reads key rings, not files of one key");
         }
         return new FileOptions(file.file().toString());

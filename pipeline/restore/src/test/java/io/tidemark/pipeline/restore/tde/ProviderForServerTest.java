@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.tde.keys.ProviderFile.KmipOptions;
+import io.tidemark.crypto.tde.keys.ProviderFile.Options;
 import io.tidemark.crypto.tde.keys.ProviderFile.VaultOptions;
 import io.tidemark.kmip.client.KmipHost;
+import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings.FromFile;
 import io.tidemark.pipeline.config.KeyProviderSettings.InKmip;
 import io.tidemark.pipeline.config.KeyProviderSettings.InVault;
@@ -14,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tidemark's key providers are translated into the options of pg_tde. */
@@ -31,9 +34,13 @@ final class ProviderForServerTest {
             List.of(),
             WAITS);
 
+    private static Options options(KeyProviderSettings provider, String key) {
+        return ProviderForServer.options(provider, key, Set.of());
+    }
+
     @Test
     void kmip_withItsKeyInTheCertificatesFile_namesThatTwice() {
-        assertThat(ProviderForServer.options(KMIP, "clone"))
+        assertThat(options(KMIP, "clone"))
                 .isEqualTo(new KmipOptions("kms.example.com", 5696, "/etc/c.pem", "/etc/c.pem", "/etc/ca.pem"));
     }
 
@@ -41,15 +48,15 @@ final class ProviderForServerTest {
     void kmip_ofSeveralHosts_isRefusedByName() {
         InKmip two = KMIP.withHosts(List.of(new KmipHost("a", 5696), new KmipHost("b", 5696)));
 
-        assertThatThrownBy(() -> ProviderForServer.options(two, "clone"))
+        assertThatThrownBy(() -> options(two, "clone"))
                 .isInstanceOf(UsageError.class)
                 .hasMessage("key provider \"kms\" cannot be one of pg_tde's: it has 2 hosts");
     }
 
     @Test
     void kmip_withANameThatPgTdeCuts_isRefused() {
-        assertThat(ProviderForServer.options(KMIP, "k".repeat(250))).isInstanceOf(KmipOptions.class);
-        assertThatThrownBy(() -> ProviderForServer.options(KMIP, "k".repeat(251)))
+        assertThat(options(KMIP, "k".repeat(250))).isInstanceOf(KmipOptions.class);
+        assertThatThrownBy(() -> options(KMIP, "k".repeat(251)))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("longer than 250 bytes");
     }
@@ -59,17 +66,16 @@ final class ProviderForServerTest {
         InVault vault = new InVault(
                 "vault", URI.create("https://v:8200"), "secret", Path.of("/etc/token"), "team", Path.of("/etc/ca.pem"));
 
-        assertThat(ProviderForServer.options(vault, "clone"))
+        assertThat(options(vault, "clone"))
                 .isEqualTo(new VaultOptions("https://v:8200", "secret", "/etc/token", "/etc/ca.pem", "team"));
-        assertThat(ProviderForServer.options(
-                                new InVault("vault", vault.address(), "secret", vault.tokenFile(), null, null), "clone")
+        assertThat(options(new InVault("vault", vault.address(), "secret", vault.tokenFile(), null, null), "clone")
                         .fields())
                 .doesNotContainKeys("caPath", "namespace");
     }
 
     @Test
     void keyRing_thatIsNotThere_isNamed() {
-        assertThatThrownBy(() -> ProviderForServer.options(new FromFile("ring", Path.of("/nowhere/ring")), "clone"))
+        assertThatThrownBy(() -> options(new FromFile("ring", Path.of("/nowhere/ring")), "clone"))
                 .isInstanceOf(UsageError.class)
                 .hasMessageContaining("/nowhere/ring");
     }
