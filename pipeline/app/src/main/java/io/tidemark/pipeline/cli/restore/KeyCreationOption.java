@@ -4,7 +4,6 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option with which {@code restore} creates the principal keys that it is given. */
@@ -20,8 +19,7 @@ final class KeyCreationOption {
         if (!create) {
             return List.of();
         }
-        List<KeyChoice.Named> named =
-                Stream.ofNullable(request.destination().keys().principalKey()).toList();
+        List<KeyChoice.Named> named = request.destination().keys().named();
         if (named.isEmpty()) {
             throw new UsageError(
                     "--create-principal-key needs the name of the key",

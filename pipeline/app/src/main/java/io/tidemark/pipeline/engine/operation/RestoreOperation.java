@@ -291,7 +291,8 @@ public final class RestoreOperation implements AutoCloseable {
                 creation::provider,
                 context.random(),
                 context.files(),
-                creation.providers());
+                creation.providers(),
+                cluster.dataDirectory());
     }
 
     private static RangeReading reading(Configuration configuration) {

@@ -111,7 +111,7 @@ final class KeyPlanning {
      * @param settings has read the facts of the archived WAL
      */
     Outcome plan(ReplayedSettings settings) {
-        LaterKeySearch search = new LaterKeySearch(destination, draft);
+        LaterKeySearch search = new LaterKeySearch(destination, draft, sources.presentFiles());
         boolean known = survey.encrypted().isKnown();
         boolean captured = known || search.hasCaptures();
         ReplayedKeys replay = captured || settings.hasSeenPgTde() ? search.inAllWal() : search.inOldWal();

@@ -44,8 +44,11 @@ final class LaterKeySearch {
     private final StoredSegments stored;
     private final UnarchivedWal unarchived;
     private final CaptureReader captures;
+    private final Mono<TdeFiles> present;
 
-    LaterKeySearch(Destination destination, Draft draft) {
+    /** @param present the key files that the origin has now */
+    LaterKeySearch(Destination destination, Draft draft, Mono<TdeFiles> present) {
+        this.present = present;
         this.destination = destination;
         this.draft = draft;
         this.size = draft.segmentSize();
@@ -125,7 +128,8 @@ final class LaterKeySearch {
                         .map(written -> later.changes().stream()
                                 .filter(change -> written.containsKey(change.lsn()))
                                 .collect(Collectors.toMap(change -> change, change -> written.get(change.lsn())))));
-        return new LaterKeyFiles.Providers(await(wal.providers(history, replay.changes())), newest, beyond);
+        return new LaterKeyFiles.Providers(
+                await(wal.providers(history, replay.changes())), present.concatWith(newest), beyond);
     }
 
     /** Emits the key files that the server had when it archived a segment; none if they are not known. */

@@ -52,11 +52,11 @@ final class ThrowAwayKey {
                                         + " is a tmpfs that this user can write",
                                 "let XDG_RUNTIME_DIR name one, or name a key with --principal-key PROVIDER:NAME --new-internal-keys"))
                 .resolve(NAME + "-" + HexFormat.of().formatHex(unique));
-        byte[] bytes = new byte[KEY_BYTES];
-        random.nextBytes(bytes);
-        try (SecretBytes key = SecretBytes.copyOf(bytes)) {
-            Arrays.fill(bytes, (byte) 0);
+        byte[] bytes;
+        try (SecretBytes key = SecretBytes.random(KEY_BYTES, random)) {
             bytes = KeyRing.record(NAME, key);
+        }
+        try {
             Files.createSymbolicLink(link, ring);
             Files.write(
                     Files.createFile(

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import reactor.core.publisher.Mono;
 
 /**
@@ -97,7 +98,35 @@ public final class CopyRings {
     PrincipalKeys asServer(PrincipalKeys origins) {
         PrincipalKeys inCopy = over(origins);
         PrincipalKeys recorded = origins.asRecorded();
-        return new PrincipalKeys(provider -> (isInCopy(provider) ? inCopy : recorded).client(provider));
+        return new PrincipalKeys(
+                provider -> isInCopy(provider) ? inCopy.client(provider) : recorded.client(seenFromCopy(provider)));
+    }
+
+    /** A relative path that leads out of the data directory starts at the copy, and not at the origin. */
+    private ProviderFile.Provider seenFromCopy(ProviderFile.Provider provider) {
+        UnaryOperator<String> seen = text -> path(text).isPresent()
+                ? text
+                : dataDirectory.resolve(text).normalize().toString();
+        ProviderFile.Options options = provider.options();
+        if (options instanceof FileOptions ring) {
+            options = new FileOptions(seen.apply(ring.path()));
+        } else if (options instanceof ProviderFile.KmipOptions kmip) {
+            options = new ProviderFile.KmipOptions(
+                    kmip.host(),
+                    kmip.port(),
+                    seen.apply(kmip.certPath()),
+                    seen.apply(kmip.keyPath()),
+                    seen.apply(kmip.caPath()));
+        } else if (options instanceof ProviderFile.VaultOptions vault) {
+            String trust = vault.caPath();
+            options = new ProviderFile.VaultOptions(
+                    vault.url(),
+                    vault.mountPath(),
+                    seen.apply(vault.tokenPath()),
+                    trust == null || trust.isEmpty() ? trust : seen.apply(trust),
+                    vault.namespace());
+        }
+        return new ProviderFile.Provider(provider.id(), provider.name(), options);
     }
 
     boolean isInCopy(ProviderFile.Provider provider) {

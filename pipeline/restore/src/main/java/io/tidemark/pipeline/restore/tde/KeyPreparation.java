@@ -332,7 +332,7 @@ public final class KeyPreparation {
                     ownWal,
                     files,
                     remarks,
-                    wrapping.own().bits());
+                    wrapping.own().bits(sources.toCreate()));
         } catch (RuntimeException failed) {
             wal.close();
             throw failed;

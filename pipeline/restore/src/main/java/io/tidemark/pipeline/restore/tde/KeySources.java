@@ -2,12 +2,18 @@ package io.tidemark.pipeline.restore.tde;
 
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.tde.PrincipalKeys;
+import io.tidemark.pipeline.tde.TdeDirectory;
+import io.tidemark.pipeline.tde.TdeFiles;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -19,6 +25,7 @@ import reactor.core.scheduler.Scheduler;
  * @param random makes keys and initialization vectors
  * @param files the scheduler for reading key files
  * @param toCreate the providers at which the restore creates a key before it writes. Their key rings need not exist yet
+ * @param dataDirectory that of the origin; null if it is not on this host
  */
 public record KeySources(
         PrincipalKeys origins,
@@ -26,7 +33,8 @@ public record KeySources(
         Function<String, KeyProvider> providers,
         SecureRandom random,
         Scheduler files,
-        Set<String> toCreate) {
+        Set<String> toCreate,
+        @Nullable Path dataDirectory) {
     public KeySources {
         settings = Map.copyOf(settings);
         toCreate = Set.copyOf(toCreate);
@@ -38,11 +46,11 @@ public record KeySources(
             Function<String, KeyProvider> providers,
             SecureRandom random,
             Scheduler files) {
-        this(origins, settings, providers, random, files, Set.of());
+        this(origins, settings, providers, random, files, Set.of(), null);
     }
 
     KeySources withOrigins(PrincipalKeys others) {
-        return new KeySources(others, settings, providers, random, files, toCreate);
+        return new KeySources(others, settings, providers, random, files, toCreate, dataDirectory);
     }
 
     /** Returns the same sources as if all key providers of the origin were lost. */
@@ -54,5 +62,13 @@ public record KeySources(
                     null,
                     null);
         }));
+    }
+
+    /** Emits the key files that the origin has now, if they can be read on this host. It may not have archived its last change yet. */
+    public Mono<TdeFiles> presentFiles() {
+        return Mono.justOrEmpty(dataDirectory)
+                .map(directory -> TdeDirectory.read(directory, TdeFiles.Scope.WAL))
+                .subscribeOn(files)
+                .onErrorComplete(TidemarkException.class);
     }
 }

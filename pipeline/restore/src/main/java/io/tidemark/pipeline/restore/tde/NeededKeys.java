@@ -146,8 +146,9 @@ final class NeededKeys implements AutoCloseable {
                 provider.options() instanceof ProviderFile.FileOptions && KeyAnswer.isAboutAbsentFile(answer.failure());
         if (rings.isInCopy(provider)) {
             answer = answer.as(State.MISSING);
-        } else if (sources.origins().standInFor(provider).isPresent()
-                && (noRing || answer.state() == State.UNREACHABLE)) {
+        } else if (noRing
+                || (answer.state() == State.UNREACHABLE
+                        && sources.origins().standInFor(provider).isPresent())) {
             KeyAnswer ours = ask(sources.origins().orNone(), provider, demand);
             if (ours.isGiven()) {
                 return answer.as(isUsable(provider, demand) ? State.ONLY_FOR_TIDEMARK : State.UNREACHABLE);
@@ -176,7 +177,7 @@ final class NeededKeys implements AutoCloseable {
                 .map(ours -> new Provider(
                         provider.id(),
                         provider.name(),
-                        ProviderForServer.options(ours, demand.key().name())));
+                        ProviderForServer.options(ours, demand.key().name(), Set.of())));
     }
 
     private KeyAnswer answer(Provider provider, Demand demand) {

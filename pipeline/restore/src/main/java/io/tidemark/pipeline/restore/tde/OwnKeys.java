@@ -20,7 +20,6 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -122,10 +121,7 @@ final class OwnKeys implements AutoCloseable {
     }
 
     private NewPrincipalKey inNewRing(Lsn redo, SecureRandom random) {
-        byte[] bytes = new byte[SPARE_BYTES];
-        random.nextBytes(bytes);
-        SecretBytes key = SecretBytes.copyOf(bytes);
-        Arrays.fill(bytes, (byte) 0);
+        SecretBytes key = SecretBytes.random(SPARE_BYTES, random);
         String name = SPARE + "-" + Long.toHexString(redo.value()) + ".keyring";
         rings.put(name, KeyRing.record(SPARE, key));
         return new NewPrincipalKey(
@@ -190,9 +186,10 @@ final class OwnKeys implements AutoCloseable {
         return Collections.unmodifiableMap(ofDatabases);
     }
 
-    /** Returns the lengths of the keys, by their names. */
-    Map<String, Integer> bits() {
+    /** Returns the lengths of the keys, by their names. Keys that the restore creates get the right length, and are left out. */
+    Map<String, Integer> bits(Set<String> toCreate) {
         return held.stream()
+                .filter(key -> !toCreate.contains(key.named().provider()))
                 .collect(Collectors.toMap(
                         key -> key.named().key(), key -> key.fetched().bytes().length() * Byte.SIZE, Math::min));
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -14,6 +15,7 @@ import io.tidemark.pipeline.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
 import io.tidemark.pipeline.wal.CopyKey;
 import io.tidemark.pipeline.wal.CreatedTablespaces;
+import io.tidemark.pipeline.wal.FixedKeys;
 import io.tidemark.pipeline.wal.ReplayRules;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -47,6 +49,11 @@ final class OwnWal implements AutoCloseable {
         this.redo = redo;
         this.tablespaces = tablespaces;
         this.keys = keys;
+    }
+
+    /** Makes the rules for a cluster without pg_tde. */
+    OwnWal(Lsn redo, CreatedTablespaces tablespaces) {
+        this(redo, tablespaces, new RestoredKeyRules(FixedKeys.NONE, new TimelineId(1)), null);
     }
 
     /** The keys of a copy that uses another principal key than its origin. */

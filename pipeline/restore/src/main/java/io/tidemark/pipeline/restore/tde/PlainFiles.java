@@ -27,7 +27,7 @@ public final class PlainFiles implements FileChange.Choice {
      */
     public PlainFiles(WalSegmentSize size, Lsn redo, CreatedTablespaces tablespaces) {
         this.size = size;
-        this.wal = new OwnWal(redo, tablespaces, null);
+        this.wal = new OwnWal(redo, tablespaces);
     }
 
     @Override
