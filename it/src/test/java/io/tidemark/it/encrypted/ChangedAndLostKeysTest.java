@@ -3,6 +3,7 @@ package io.tidemark.it.encrypted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -180,6 +182,37 @@ final class ChangedAndLostKeysTest {
         assertThat(extract.errors()).contains("throw-away principal key");
         assertThat(Files.readAllLines(out)).hasSize(21);
         assertThat(scratch).isEmptyDirectory();
+    }
+
+    /** The manual's move to AES-256 ends with a rotation of the principal keys. */
+    @Test
+    void principalKeysOf128Bits_areNamedByThePlan_andARotationEndsTheWarnings() throws SQLException, IOException {
+        live.withEncryptedWal().insert(10);
+        cluster.backup(live.server);
+        Programs.Outcome restore = cluster.run(
+                "restore",
+                "--to",
+                cluster.directory().resolve("copy").toString(),
+                "--new-internal-keys",
+                "--cipher",
+                "aes-256");
+        assertThat(restore.said()).contains("principal keys have 128 bits");
+        PostgresServer copy = started(cluster.serverOn("copy"));
+        assertThat(warningOfNewTable(copy, "a")).contains("length");
+
+        try (Connection session = copy.connect()) {
+            PgTde.rotate(session, "long", "ring");
+        }
+
+        assertThat(warningOfNewTable(copy, "b")).isEqualTo("null");
+    }
+
+    private static String warningOfNewTable(PostgresServer server, String table) throws SQLException {
+        try (Connection session = server.connect();
+                Statement statement = session.createStatement()) {
+            statement.execute("CREATE TABLE " + table + " USING tde_heap AS TABLE t");
+            return String.valueOf(statement.getWarnings());
+        }
     }
 
     /** Returns the key ring of a new database with a table. */

@@ -39,6 +39,8 @@ final class KeyProviders {
         } else {
             moving(production);
         }
+        // pg_tde's own crash recovery would replay the old record, and ask for the old file.
+        Cluster.execute(production.session(), "CHECKPOINT");
         Files.delete(old);
         Writes.rows(history);
         history.archiveEverything();

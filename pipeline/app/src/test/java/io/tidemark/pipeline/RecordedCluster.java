@@ -48,7 +48,7 @@ import reactor.core.publisher.Mono;
 final class RecordedCluster {
     static final WalSegmentSize SIZE = WalSegmentSize.MIN;
 
-    private static final Map<String, byte[]> FILES = unpacked();
+    private static final Map<String, byte[]> FILES = unpacked("story", "tenants");
 
     final Path directory;
     final Path data;
@@ -81,17 +81,19 @@ final class RecordedCluster {
         must("init", "--without-recovery-key");
     }
 
-    private static Map<String, byte[]> unpacked() {
+    private static Map<String, byte[]> unpacked(String... archives) {
         Map<String, byte[]> files = new TreeMap<>();
-        try (TarArchiveInputStream in = new TarArchiveInputStream(
-                new ZstdInputStream(RecordedCluster.class.getResourceAsStream("/recorded/story.tar.zst")))) {
-            for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                files.put(entry.getName(), in.readAllBytes());
+        for (String archive : archives) {
+            try (TarArchiveInputStream in = new TarArchiveInputStream(new ZstdInputStream(
+                    RecordedCluster.class.getResourceAsStream("/recorded/" + archive + ".tar.zst")))) {
+                for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                    files.put(entry.getName(), in.readAllBytes());
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            return files;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return files;
     }
 
     static byte[] file(String name) {

@@ -441,7 +441,7 @@ final class EncryptedRestoreTest {
 
     /** The server asks for this key in the middle of its recovery, and stops if the key is missing. */
     @Test
-    void keyThatTheWalChangesTo_isInThePlan_andSaidWhereItCannotBeHad() {
+    void keyThatTheWalChangesTo_isRefusedIfItIsMissing_unlessTheUserInsists() {
         TdeOrigin origin = new TdeOrigin(TdeSet.bundled("basic"), scratch);
         Capture capture = origin.captured(bench.repository, TdeOrigin.Keys.KEPT);
         bench.repository.walWith(
@@ -453,12 +453,17 @@ final class EncryptedRestoreTest {
         bench.repository.wal(1, 3, 3).wal(1, 5, 5);
         origin.backedUp(TestBackup.ofDirectory(TdeBench.STOPPED), capture).store(bench.repository);
 
-        RestorePlan plan = bench.plan(TdeOrigin.sources(origin.ring(), Map.of()), KeyChoice.ORIGINS);
+        KeySources sources = TdeOrigin.sources(origin.ring(), Map.of());
+
+        assertThatThrownBy(() -> bench.plan(sources, KeyChoice.ORIGINS))
+                .isInstanceOf(KeysFailed.class)
+                .hasMessageContaining("\"of next year\"");
+        RestorePlan plan = bench.plan(sources, KeyChoice.ORIGINS.with(KeyChoice.Origins.MAY_BE_MISSING));
 
         assertThat(PlanText.lines(plan, ZoneOffset.UTC))
                 .anyMatch(line -> line.contains("principal key \"of next year\"")
-                        && line.contains("for WAL from 0/4000050 on: NOT AVAILABLE"));
-        assertThat(plan.notes()).anyMatch(note -> note.startsWith("1 principal key cannot be fetched from here"));
+                        && line.contains("for WAL from 0/4000050 on: MISSING"));
+        assertThat(plan.notes()).anyMatch(note -> note.startsWith("WARNING: principal key \"of next year\""));
     }
 
     /** The version of pg_tde on this host is known only when the server starts. */
