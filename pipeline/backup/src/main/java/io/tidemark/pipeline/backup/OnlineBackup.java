@@ -268,6 +268,8 @@ public final class OnlineBackup {
                                     server.currentCluster(),
                                     pieces.pieces().concatWith(Flux.defer(() -> lastWal.pieces(reading, run))))
                             .then(Mono.defer(keys::after))
+                            .thenMany(keys.goneMaps())
+                            .doOnNext(map -> reading.torn().forget(map))
                             .then(Mono.defer(session::now))
                             .map(stopTime -> check(startTime, stopTime)))
                     .flatMap(check -> walArrived(check.header())

@@ -326,6 +326,44 @@ final class EncryptedServerTest {
         assertThat(events).contains(BackupEvent.KEY_MISSING);
     }
 
+    /** The pages of such a file are noise to the backup, and no record of the WAL has their images. */
+    @Test
+    void run_ofRelationsInATablespaceThatAreGone_findsOnlyTheRealDamage() throws IOException {
+        served.tablespace(16_600, bench.scratch("space"));
+        String space = "pg_tblspc/16600/" + FakeCluster.TABLESPACE_DIRECTORY + "/5/";
+        Seen keys = new Seen(whole());
+        for (String gone : List.of("17001", "17001_fsm", "17001_vm", "17002")) {
+            // The last file has several chunks.
+            bench.cluster.write(space + gone, recordedPages(gone.equals("17002") ? 130 : 1));
+            keys.gone(space + gone);
+        }
+        served.keys = keys;
+        byte[] damaged = Files.readAllBytes(bench.cluster.path(space + "17000"));
+        damaged[FakeCluster.PAGE + 4000] ^= 1;
+        bench.cluster.write(space + "17000", damaged);
+        bench.cluster.write(space + "17000_vm", recordedPages(1));
+
+        BackupResult result = run();
+
+        assertThat(events).contains(BackupEvent.KEY_MISSING);
+        assertThat(result.badFiles())
+                .extracting(BackupResult.BadFile::path)
+                .containsExactly(space + "17000", space + "17000_vm");
+        assertThat(result.footer().badBlocks()).isEqualTo(2);
+        assertThat(shelf.file(result.header().label(), space + "17002").checksums())
+                .isEqualTo(PageChecksums.NONE);
+    }
+
+    /** Returns copies of a page that pg_tde has encrypted. */
+    private byte[] recordedPages(int count) {
+        ByteBuffer pages = ByteBuffer.allocate(count * FakeCluster.PAGE);
+        byte[] page = encrypted.set.file("rel/" + EncryptedCluster.SEQUENCE);
+        while (pages.hasRemaining()) {
+            pages.put(page);
+        }
+        return pages.array();
+    }
+
     @Test
     void run_ofARelationThatIsThereAndHasNoKey_isNotPublished() {
         served.keys = new Seen(without(EncryptedCluster.SEQUENCE));

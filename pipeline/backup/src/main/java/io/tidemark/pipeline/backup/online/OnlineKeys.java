@@ -45,6 +45,7 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
 
     private final SeenKeys seen;
     private final Map<FilePath, KeysFailed> keyless = new TreeMap<>();
+    private final List<FilePath> keylessMaps = new ArrayList<>();
     private @Nullable TargetSet targets;
     /** Why the last attempt to read the keys failed; null if it succeeded. */
     private @Nullable PostgresFailed unreadable;
@@ -145,6 +146,18 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     @Override
     public void keyless(FilePath file, KeysFailed why) {
         keyless.put(file, why);
+    }
+
+    @Override
+    public void keylessMap(FilePath file) {
+        keylessMaps.add(file);
+    }
+
+    /** Emits the maps that had no key, and whose relations were dropped or rewritten since. Any other such map is damaged. */
+    public Flux<FilePath> goneMaps() {
+        return Flux.defer(() -> Flux.fromIterable(List.copyOf(keylessMaps)))
+                .transform(inTurn(
+                        file -> source.hasContent(file).filter(still -> !still).map(gone -> file)));
     }
 
     @Override

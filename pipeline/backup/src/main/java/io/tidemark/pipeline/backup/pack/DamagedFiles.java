@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.backup.pack;
 
-import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.pipeline.backup.piece.FileProgress;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -28,17 +28,9 @@ final class DamagedFiles {
     }
 
     void closed(FilePath file, RelationSegment relation) {
-        if (!isMadeAnew(relation)) {
+        if (!FileProgress.isMap(relation)) {
             suspects.putIfAbsent(relation.locator().database(), new Suspect(file, relation.locator()));
         }
-    }
-
-    /**
-     * Whether PostgreSQL repairs this fork itself: it fills pages of the free space map and of the visibility map with zeros if
-     * it cannot read them. Source: PostgreSQL 17, {@code fsm_readbuf} and {@code vm_readbuf}.
-     */
-    static boolean isMadeAnew(RelationSegment relation) {
-        return relation.fork() == ForkNumber.FSM || relation.fork() == ForkNumber.VM;
     }
 
     /** @throws KeysFailed if the keys of a database decrypted none of its files */

@@ -64,6 +64,9 @@ public final class EncryptionDetector implements AutoCloseable {
          */
         void keyless(FilePath file, KeysFailed why);
 
+        /** Called for a free space map or a visibility map in the same state. No restore depends on such a file. */
+        default void keylessMap(FilePath file) {}
+
         /** Returns whether the cluster has or had pg_tde. If so, a file may be encrypted although no key is left. */
         boolean hasTde();
     }
@@ -219,7 +222,8 @@ public final class EncryptionDetector implements AutoCloseable {
     }
 
     private void keyless(FilePath path, RelationSegment relation) {
-        if (DamagedFiles.isMadeAnew(relation)) {
+        if (FileProgress.isMap(relation)) {
+            watch.keylessMap(path);
             return;
         }
         watch.keyless(

@@ -164,6 +164,7 @@ public final class Packing implements AutoCloseable {
         file.failed(chunk.findings().failed);
         slots.add(chunk.slot());
         if (chunk.end() == ChunkEnd.OF_FILE) {
+            file.allChecked();
             add(file.line(layout(file)), file.evidence());
         }
     }

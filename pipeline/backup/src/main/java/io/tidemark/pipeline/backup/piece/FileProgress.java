@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.piece;
 
 import io.tidemark.crypto.keyset.PageDigests;
+import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceFile;
 import io.tidemark.pipeline.backup.tde.Encryption;
@@ -227,6 +228,25 @@ public final class FileProgress {
                     && mayBeTorn.remembers(file.path(), relation, page.block(), page.lsn());
             (maybe ? torn : bad).add(page.block());
         }
+    }
+
+    /**
+     * Called after the last chunk. The many pages of a relation without a key must not take the room of pages that are really torn.
+     * The backup fails if such a relation is still there at its end. That is not so for a map, whose pages therefore stay.
+     */
+    public void allChecked() {
+        RelationSegment relation = file.relation();
+        if (mayBeTorn != null && encryption == Encryption.CLOSED && relation != null && !isMap(relation)) {
+            mayBeTorn.forget(file.path());
+        }
+    }
+
+    /**
+     * Whether PostgreSQL repairs this fork itself: it fills pages of the free space map and of the visibility map with zeros if
+     * it cannot read them. Source: PostgreSQL 17, {@code fsm_readbuf} and {@code vm_readbuf}.
+     */
+    public static boolean isMap(RelationSegment relation) {
+        return relation.fork() == ForkNumber.FSM || relation.fork() == ForkNumber.VM;
     }
 
     /** Called when the whole file has been read. */

@@ -68,6 +68,18 @@ public final class TornPages {
         return true;
     }
 
+    /**
+     * Forgets the pages of a file that turned out to be encrypted under a key that the backup does not have. They were checked as
+     * plain pages, so that their failure proves nothing. Called before the WAL is read.
+     */
+    public void forget(FilePath file) {
+        for (Page page : pages.getOrDefault(file, List.of())) {
+            fates.remove(page.place());
+            undecided--;
+        }
+        pages.remove(file);
+    }
+
     public boolean isEmpty() {
         return fates.isEmpty();
     }
