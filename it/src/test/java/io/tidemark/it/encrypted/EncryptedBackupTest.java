@@ -68,6 +68,8 @@ final class EncryptedBackupTest {
         for (String name : SET.names("rel")) {
             cluster.newFile("data/base/5/" + name, SET.file("rel/" + name));
         }
+        // A dropped database has left this file, which no backup may try to open.
+        cluster.newFile("data/pg_tde/16500_keys", new byte[100]);
         server.start();
     }
 

@@ -254,6 +254,23 @@ final class EncryptedServerTest {
         assertThat(result.encryption().captures()).hasSize(2);
     }
 
+    /** The backup may have read files of the database. The next backup stores the same key files without these keys. */
+    @Test
+    void databaseDroppedDuringABackup_hasItsKeysInThatBackup_andNotInTheNext() throws IOException {
+        TdeFiles dropped = whole().withDropped(Set.of(5L));
+        served.keys = new Seen(without(EncryptedCluster.SEQUENCE), dropped);
+
+        BackupResult during = run();
+
+        assertThat(shelf.file(during.header().label(), SEQUENCE).state()).isEqualTo(FileState.OPENED);
+
+        for (String file : encrypted.set.names("rel")) {
+            Files.delete(bench.cluster.path("base/5/" + file));
+        }
+
+        assertThat(run().encryption().principals()).containsKey("wal_keys").doesNotContainKey("5_keys");
+    }
+
     /** Percona forbids this during backups, because old key files may then need a principal key that nobody has any more. */
     @Test
     void principalKeyChangedDuringABackup_leavesABackupThatEitherKeyDecrypts() throws IOException {

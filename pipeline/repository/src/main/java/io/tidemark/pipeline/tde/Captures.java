@@ -25,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +44,9 @@ public final class Captures {
 
     /** The fact of a capture that says whether its second object was stored. */
     static final String KEYS_KEPT = "keysKept";
+
+    /** The fact of a capture that names the files of dropped databases. */
+    private static final String LEFT_OVER = "leftOver";
 
     /**
      * The largest size of each of the two objects, expanded, because a reader holds the whole object in memory. That is enough
@@ -113,12 +117,18 @@ public final class Captures {
 
     /**
      * Returns the name for files whose keys were requested. It also depends on which files could not be opened, because their
-     * keys may be available at the next attempt, and that is another capture.
+     * keys may be available at the next attempt, and that is another capture. The same holds for the file of a database that was
+     * dropped during a backup: only that backup opens it.
      */
     public static CaptureName nameOf(TdeFiles files, OpenedFiles opened) {
-        String closed = opened.closed().isEmpty()
-                ? ""
-                : String.join(",", new TreeSet<>(opened.closed().keySet()));
+        Set<String> unusual = new TreeSet<>(opened.closed().keySet());
+        for (String file : files.leftOver()) {
+            PrincipalKeyUse use = opened.principals().get(file);
+            if (use != null && use.check() != null) {
+                unusual.add("+" + file);
+            }
+        }
+        String closed = String.join(",", unusual);
         return closed.isEmpty()
                 ? nameOf(files)
                 : CaptureName.of(files.changed(), (files.fingerprint() + closed).hashCode());
@@ -301,12 +311,26 @@ public final class Captures {
                 .with(KEYS_KEPT, new JsonPrimitive(keysToKeep(opened) != null))
                 .with("principal", principal)
                 .with("internal", fingerprints);
+        if (!files.dropped().isEmpty()) {
+            JsonArray names = new JsonArray();
+            files.leftOver().forEach(names::add);
+            facts = facts.with(LEFT_OVER, names);
+        }
         if (fingerprints.size() < MOST_FINGERPRINTS) {
             return facts;
         }
         JsonArray truncated = new JsonArray();
         truncated.add("internal");
         return facts.with("truncated", truncated);
+    }
+
+    /** Returns the files of a capture whose databases were dropped at its time. Captures of earlier builds name none. */
+    public static Set<String> leftOver(Facts capture) {
+        Set<String> names = new TreeSet<>();
+        if (capture.json().get(LEFT_OVER) instanceof JsonArray files) {
+            files.forEach(file -> names.add(file.getAsString()));
+        }
+        return names;
     }
 
     private static void add(JsonArray fingerprints, String file, long offset, String fingerprint) {

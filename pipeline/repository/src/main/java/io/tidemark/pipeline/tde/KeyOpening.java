@@ -30,7 +30,8 @@ import reactor.core.publisher.Mono;
  * keys with it.
  *
  * <p>If a principal key is not available, only its own files stay closed. The caller decides what that means: WAL can still be
- * stored encrypted, but a relation's pages cannot be checked.
+ * stored encrypted, but a relation's pages cannot be checked. The files of {@linkplain TdeFiles#dropped dropped} databases are not
+ * opened, and count neither as closed nor as damaged.
  */
 public final class KeyOpening {
     private final PrincipalKeys principals;
@@ -43,13 +44,14 @@ public final class KeyOpening {
      * @param scope WAL for the keys of WAL alone, FULL for those of all relations too
      * @return given. Damaged files and unavailable principal keys are part of the result, not failures.
      */
-    public Mono<OpenedFiles> open(TdeFiles files, Scope scope) {
+    public Mono<OpenedFiles> open(TdeFiles all, Scope scope) {
         return Mono.defer(() -> {
+            TdeFiles files = all.inUse();
             Map<String, PrincipalKeyHeader> headers = headers(files, scope);
             Answers answers = new Answers();
             return Flux.fromIterable(headers.entrySet())
                     .transform(inTurn(header -> answered(header.getKey(), header.getValue(), files, answers), 1))
-                    .then(Mono.fromSupplier(() -> opened(files, scope, headers, answers)))
+                    .then(Mono.fromSupplier(() -> opened(all, scope, headers, answers)))
                     .doFinally(signal -> answers.close());
         });
     }
@@ -77,8 +79,12 @@ public final class KeyOpening {
     }
 
     private static OpenedFiles opened(
-            TdeFiles files, Scope scope, Map<String, PrincipalKeyHeader> headers, Answers answers) {
+            TdeFiles all, Scope scope, Map<String, PrincipalKeyHeader> headers, Answers answers) {
+        TdeFiles files = all.inUse();
         Map<String, PrincipalKeyUse> uses = new TreeMap<>();
+        if (!all.dropped().isEmpty()) {
+            headers(all, scope).forEach((file, header) -> uses.put(file, PrincipalKeyUse.of(header.info(), all, null)));
+        }
         Map<String, KeysFailed> closed = new TreeMap<>();
         Map<RelFileLocator, InternalKey> relations = new HashMap<>();
         List<KeyDamage> damage = new ArrayList<>();

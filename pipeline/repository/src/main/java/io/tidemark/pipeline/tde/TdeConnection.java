@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.tde;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.PostgresConnection;
@@ -38,6 +40,11 @@ public final class TdeConnection implements TdeSource {
                    and f.name <> all ('{%3$s}')
              order by f.name, part.start""";
 
+    /** The catalog does not show a database that is being created, and the directories not one whose tablespace is away. */
+    private static final String DATABASES = """
+            select oid from pg_catalog.pg_database
+             union select pg_catalog.pg_tablespace_databases(oid) from pg_catalog.pg_tablespace where oid <> 1664""";
+
     private static final String WHOLE = "s.size";
     private static final String HEADERS = "case when f.name ~ '^[1-9][0-9]*_keys$' then 0 else s.size end";
 
@@ -61,7 +68,22 @@ public final class TdeConnection implements TdeSource {
     @Override
     public Mono<TdeFiles> read(Scope scope) {
         return Mono.defer(() -> steady(scope, new StillFiles(), READINGS + 1))
-                .onErrorMap(PostgresFailed.class, this::explained);
+                .onErrorMap(PostgresFailed.class, this::explained)
+                .flatMap(this::withDropped);
+    }
+
+    /** The query fails if a directory is removed while it runs. Then no database counts as dropped. */
+    private Mono<TdeFiles> withDropped(TdeFiles found) {
+        Set<Long> dropped = DroppedDatabases.owners(found);
+        return dropped.isEmpty()
+                ? Mono.just(found)
+                : sql.query(DATABASES)
+                        .map(result -> {
+                            result.rows().forEach(row -> dropped.remove(Long.valueOf(requireNonNull(row.text(0)))));
+                            return found.withDropped(dropped);
+                        })
+                        .onErrorReturn(PostgresFailed.class, found)
+                        .publishOn(files);
     }
 
     @Override

@@ -59,9 +59,9 @@ public final class TdeDirectory implements TdeSource {
                 .onErrorMap(IOException.class, e -> new PostgresFailed("cannot look at " + file + ": " + e, e));
     }
 
-    /** Reads the files. Blocks. */
+    /** Reads the files, and notes which of them belong to dropped databases. Blocks. */
     public static TdeFiles read(Path dataDirectory, Scope scope) {
-        return inside(dataDirectory.resolve(TdeFiles.DIRECTORY), scope);
+        return DroppedDatabases.marked(inside(dataDirectory.resolve(TdeFiles.DIRECTORY), scope), dataDirectory);
     }
 
     /** Reads a {@code pg_tde} directory at any path, such as a copy. Blocks. */

@@ -52,6 +52,7 @@ public final class TdeFiles {
 
     private final SortedMap<String, byte[]> contents;
     private final Instant changed;
+    private final Set<Long> dropped;
 
     /** How much of the directory is read. */
     public enum Scope {
@@ -61,9 +62,10 @@ public final class TdeFiles {
         FULL
     }
 
-    private TdeFiles(SortedMap<String, byte[]> contents, Instant changed) {
+    private TdeFiles(SortedMap<String, byte[]> contents, Instant changed, Set<Long> dropped) {
         this.contents = contents;
         this.changed = changed;
+        this.dropped = Set.copyOf(dropped);
     }
 
     /**
@@ -77,7 +79,7 @@ public final class TdeFiles {
                 kept.put(name, bytes.clone());
             }
         });
-        return new TdeFiles(Collections.unmodifiableSortedMap(kept), changed);
+        return new TdeFiles(Collections.unmodifiableSortedMap(kept), changed, Set.of());
     }
 
     /** Returns the files of a server without pg_tde. */
@@ -137,7 +139,32 @@ public final class TdeFiles {
     public TdeFiles with(String name, byte[] content) {
         Map<String, byte[]> all = new TreeMap<>(contents);
         all.put(name, content);
-        return of(all, changed);
+        return of(all, changed).withDropped(dropped);
+    }
+
+    /** Returns the same files, and notes that these databases no longer exist. */
+    public TdeFiles withDropped(Set<Long> databases) {
+        return new TdeFiles(contents, changed, databases);
+    }
+
+    /** Returns the databases that are known to be dropped. A capture has them in its facts, not in its files. */
+    public Set<Long> dropped() {
+        return dropped;
+    }
+
+    /** Returns the names of the files that dropped databases have left behind. */
+    public SortedSet<String> leftOver() {
+        SortedSet<String> names = names();
+        names.removeIf(
+                name -> !dropped.contains(TdeFileName.parse(name).orElseThrow().database()));
+        return names;
+    }
+
+    /** Returns the files that a server reads, which are all but those of dropped databases. */
+    public TdeFiles inUse() {
+        SortedMap<String, byte[]> used = new TreeMap<>(contents);
+        used.keySet().removeAll(leftOver());
+        return new TdeFiles(used, changed, Set.of());
     }
 
     /**
@@ -268,7 +295,7 @@ public final class TdeFiles {
         less.replaceAll((name, bytes) -> isCutForWal(name) && bytes.length > PrincipalKeyHeader.BYTES
                 ? Arrays.copyOf(bytes, PrincipalKeyHeader.BYTES)
                 : bytes);
-        return new TdeFiles(Collections.unmodifiableSortedMap(less), changed);
+        return new TdeFiles(Collections.unmodifiableSortedMap(less), changed, dropped);
     }
 
     private static boolean isCutForWal(String name) {
@@ -277,7 +304,7 @@ public final class TdeFiles {
                 .isPresent();
     }
 
-    /** Returns the SHA-256, in hex, of all names and contents. Not secret. */
+    /** Returns the SHA-256, in hex, of all names and contents, and of the dropped databases. Not secret. */
     public String fingerprint() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -285,6 +312,7 @@ public final class TdeFiles {
                 digest.update((name + "\0" + bytes.length + "\0").getBytes(StandardCharsets.UTF_8));
                 digest.update(bytes);
             });
+            digest.update(String.join("\0", leftOver()).getBytes(StandardCharsets.UTF_8));
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
@@ -329,6 +357,7 @@ public final class TdeFiles {
     @Override
     public boolean equals(Object other) {
         return other instanceof TdeFiles files
+                && files.dropped.equals(dropped)
                 && files.contents.keySet().equals(contents.keySet())
                 && contents.entrySet().stream()
                         .allMatch(file -> Arrays.equals(file.getValue(), files.contents.get(file.getKey())));

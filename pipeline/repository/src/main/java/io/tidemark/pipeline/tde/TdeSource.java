@@ -9,7 +9,7 @@ public interface TdeSource {
     /**
      * Reads the files until two readings are the same, because pg_tde changes them in place. Returns {@link TdeFiles#none} if
      * there are none. Each subscription reads again. Fails with {@code PostgresFailed} if the files cannot be read, or change
-     * all the time.
+     * all the time. The result says which databases were {@linkplain TdeFiles#dropped dropped}.
      */
     Mono<TdeFiles> read(Scope scope);
 

@@ -85,6 +85,7 @@ public record AuditReport(
             boolean opens,
             boolean internalKeysKept,
             Map<String, OfKey> principal,
+            List<String> leftOver,
             @Json.IfPresent @Nullable String problem) {
         static OfCapture of(AuditedSystem.Capture one) {
             Map<String, OfKey> principal = new TreeMap<>();
@@ -96,6 +97,7 @@ public record AuditReport(
                     one.problem() == null,
                     one.keepsKeys(),
                     principal,
+                    one.leftOver().stream().sorted().toList(),
                     one.problem());
         }
     }
@@ -177,6 +179,7 @@ public record AuditReport(
             List<BackupLabel> unreadableBackups,
             List<OfWal> wal,
             List<InUse> inUse,
+            List<InUse> leftOver,
             List<OfRestore> restoresWithOtherKeyOnly,
             @Json.IfPresent @Nullable OfChange standbysNeedUntil) {
         static Destroying of(Destruction one, KeyName name) {
@@ -191,13 +194,18 @@ public record AuditReport(
                             .map(AuditedSystem.Backup::label)
                             .toList(),
                     all(one.wal(), OfWal::of),
-                    all(one.servers(), server -> new InUse(server.node().name(), server.files(), server.seen())),
+                    all(one.servers(), InUse::of),
+                    all(one.leftOver(), InUse::of),
                     all(one.restores(), restore -> new OfRestore(restore.backup(), OfChange.ifAny(restore.from()))),
                     OfChange.ifAny(one.lastChange()));
         }
     }
 
-    record InUse(String node, List<String> files, Instant seen) {}
+    record InUse(String node, List<String> files, Instant seen) {
+        static InUse of(Destruction.Server server) {
+            return new InUse(server.node().name(), server.files(), server.seen());
+        }
+    }
 
     record OfRestore(
             BackupLabel backup, @Json.IfPresent @Nullable OfChange from) {}

@@ -197,6 +197,12 @@ public final class KeysAuditText {
                 .forEach(server -> lines.add("    IN USE    by node " + server.node() + " for "
                         + String.join(", ", server.files()) + ", as of " + server.seen()
                         + ": its server and its standbys ask for it when they start"));
+        destruction
+                .leftOver()
+                .forEach(node -> lines.add("    dropped   " + String.join(", ", node.files()) + ", left over by node "
+                        + node.node()
+                        + " after DROP DATABASE: no server asks for the key; move such files out of pg_tde/"
+                        + " before you upgrade pg_tde, which converts them all"));
         for (Destruction.Restore restore : destruction.restores()) {
             LoggedChange from = restore.from();
             lines.add("    restore   backup " + restore.backup() + ": "

@@ -46,10 +46,10 @@ final class TdeKeysCommand implements Verb {
             KeyReport.Principal key = file.principalKey();
             files.row(
                     file.file(),
-                    file.scope(),
+                    (file.dropped() ? "dropped " : "") + file.scope(),
                     key.name(),
                     key.provider() + (key.type().isEmpty() ? "" : " (" + key.type() + ")"),
-                    Objects.toString(key.checkValue(), "none"),
+                    Objects.toString(key.checkValue(), file.dropped() ? "not needed" : "none"),
                     holds(report, file));
             if (key.problem() != null) {
                 closed.merge(key.problem(), file.file(), (one, other) -> one + ", " + other);

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.backup.tde;
 
 import static io.tidemark.sinks.InTurn.inTurn;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.RelFileLocator;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -24,10 +25,12 @@ import io.tidemark.pipeline.tde.TdeSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -55,6 +58,9 @@ public final class SeenKeys implements AutoCloseable {
     private final Map<CaptureName, Look> held = new LinkedHashMap<>();
     private TdeFiles files = TdeFiles.none();
     private @Nullable Look newest;
+
+    /** The databases that were dropped at each look so far. The backup may have files of any other one. */
+    private @Nullable Set<Long> neverThere;
 
     /** A relation's key, and the stored key files that contain it. */
     record RelationKey(Capture capture, InternalKey key) {}
@@ -87,11 +93,25 @@ public final class SeenKeys implements AutoCloseable {
 
     private Mono<Void> looked(Predicate<TdeFiles> isWorthOpening) {
         return Mono.defer(() -> source.read(Scope.FULL))
-                .filter(isWorthOpening)
-                .flatMap(now -> now.hasKeys()
-                        ? opening.open(now, Scope.FULL).doOnNext(opened -> remember(now, opened))
-                        : Mono.fromRunnable(() -> files = now))
+                .flatMap(now -> {
+                    TdeFiles needed = now.withDropped(neverThere(now));
+                    if (!isWorthOpening.test(now)) {
+                        return Mono.empty();
+                    }
+                    return now.hasKeys()
+                            ? opening.open(needed, Scope.FULL).doOnNext(opened -> remember(now, opened))
+                            : Mono.fromRunnable(() -> files = now);
+                })
                 .then();
+    }
+
+    private Set<Long> neverThere(TdeFiles now) {
+        Set<Long> still = new HashSet<>(now.dropped());
+        if (neverThere != null) {
+            still.retainAll(neverThere);
+        }
+        neverThere = still;
+        return still;
     }
 
     private void remember(TdeFiles now, OpenedFiles opened) {
@@ -114,6 +134,7 @@ public final class SeenKeys implements AutoCloseable {
         captures.remove(capture);
         captures.add(capture);
         principals.putAll(opened.principals());
+        requireNonNull(neverThere).forEach(database -> principals.remove(TdeFiles.relationKeysName(database)));
         for (RelFileLocator relation : opened.keys().relations()) {
             InternalKey key = opened.keys().relation(relation).orElseThrow();
             closed.remove(relation);

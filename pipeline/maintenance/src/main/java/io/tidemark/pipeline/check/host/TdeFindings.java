@@ -87,8 +87,9 @@ record TdeFindings(
                 () -> awaitOptional(new TdeDirectory(dataDirectory, files).read(Scope.WAL))
                         .filter(TdeFiles::hasKeys)
                         .ifPresent(found -> {
-                            orFailed(report, () -> keys(report, found));
-                            missing(dataDirectory, found).ifPresent(report::add);
+                            orFailed(report, () -> keys(report, found.inUse()));
+                            missing(dataDirectory, found.inUse()).ifPresent(report::add);
+                            leftOver(found).ifPresent(report::add);
                             inMemory(dataDirectory).forEach(report::add);
                             report.add(RewoundNode.finding(NAME, dataDirectory));
                         }));
@@ -133,6 +134,15 @@ record TdeFindings(
                         "missing on this host, although the server reads them when it starts: "
                                 + String.join(", ", missing),
                         "put them there, as on the other nodes; or `tidemark tde change-provider` while it is down"));
+    }
+
+    private static Optional<Finding> leftOver(TdeFiles found) {
+        return found.dropped().isEmpty()
+                ? Optional.empty()
+                : Optional.of(Finding.ok(
+                        NAME,
+                        "no server needs the keys that dropped databases have left: "
+                                + String.join(", ", found.leftOver())));
     }
 
     private void keys(ProbeReport report, TdeFiles found) {

@@ -89,6 +89,7 @@ public record AuditedSystem(
      * @param principals the principal key that each key file needs, by the file's name
      * @param locked the key files whose internal keys are not in the repository, so that they need their principal key
      * @param walBaseIvs base IVs of the WAL's keys. A later capture that has them, too, opens the same WAL
+     * @param leftOver the files of databases that were dropped before the capture
      * @param problem why the capture or its internal keys do not open; null if both were read and are authentic
      */
     public record Capture(
@@ -98,16 +99,18 @@ public record AuditedSystem(
             SortedMap<String, PrincipalKeyUse> principals,
             SortedSet<String> locked,
             Set<String> walBaseIvs,
+            Set<String> leftOver,
             @Nullable String problem) {
         public Capture {
             walBaseIvs = Set.copyOf(walBaseIvs);
+            leftOver = Set.copyOf(leftOver);
             principals = Collections.unmodifiableSortedMap(new TreeMap<>(principals));
             locked = Collections.unmodifiableSortedSet(new TreeSet<>(locked));
         }
 
-        /** Returns whether the repository has the internal keys of all its key files. */
+        /** Returns whether the repository has the internal keys of all key files of its existing databases. */
         public boolean keepsKeys() {
-            return problem == null && locked.isEmpty();
+            return problem == null && leftOver.containsAll(locked);
         }
     }
 

@@ -123,6 +123,10 @@ final class CaptureIndex {
             for (String iv : new TreeSet<>(capture.walBaseIvs())) {
                 out.value(iv);
             }
+            out.endArray().name("leftOver").beginArray();
+            for (String file : new TreeSet<>(capture.leftOver())) {
+                out.value(file);
+            }
             out.endArray();
         });
     }
@@ -146,6 +150,8 @@ final class CaptureIndex {
                 principals,
                 new TreeSet<>(json.texts("locked", text -> text)),
                 Set.copyOf(json.texts("walBaseIvs", text -> text)),
+                // The lines of earlier builds do not have this field.
+                json.has("leftOver") ? Set.copyOf(json.texts("leftOver", text -> text)) : Set.of(),
                 null);
     }
 }

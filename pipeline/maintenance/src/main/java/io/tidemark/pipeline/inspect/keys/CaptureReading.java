@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.pipeline.tde.Captures;
 import io.tidemark.pipeline.tde.InternalKeys;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -93,6 +94,7 @@ final class CaptureReading {
                                         new TreeMap<>(),
                                         new TreeSet<>(),
                                         Set.of(),
+                                        Set.of(),
                                         KeyAudit.message(object.name(), damage)),
                                 Map.of())));
     }
@@ -124,6 +126,7 @@ final class CaptureReading {
                 principals,
                 locked,
                 files.walBaseIvs(),
+                Captures.leftOver(facts),
                 null);
     }
 }

@@ -31,6 +31,7 @@ record Captured(Map<String, Capture> captures, KnownKeys keys) {
                             new TreeMap<>(whole),
                             capture.locked(),
                             capture.walBaseIvs(),
+                            capture.leftOver(),
                             capture.problem()));
         }
         return new Captured(captures, keys);

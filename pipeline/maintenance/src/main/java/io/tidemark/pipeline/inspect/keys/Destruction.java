@@ -9,6 +9,7 @@ import io.tidemark.pipeline.inspect.keys.AuditedSystem.Stretch;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param wal that could not be read any more. If another key opens it, too, this is true only if that one is gone; nobody asks
  *     the KMS for it
  * @param servers that use the key, as far as the repository shows
+ * @param leftOver nodes that have files of dropped databases under the key. Their servers do not ask for it
  * @param restores backups that could still be restored, but no longer with the origin's own keys
  * @param lastChange the last change of any principal key; null if none is known. A standby that has replayed it needs only the
  *     keys that its primary uses
@@ -35,6 +37,7 @@ public record Destruction(
         List<Backup> backups,
         List<Stretch> wal,
         List<Server> servers,
+        List<Server> leftOver,
         List<Restore> restores,
         @Nullable LoggedChange lastChange) {
     public Destruction {
@@ -42,6 +45,7 @@ public record Destruction(
         backups = List.copyOf(backups);
         wal = List.copyOf(wal);
         servers = List.copyOf(servers);
+        leftOver = List.copyOf(leftOver);
         restores = List.copyOf(restores);
     }
 
@@ -79,6 +83,7 @@ public record Destruction(
                 backups,
                 wal,
                 servers(system, name),
+                leftOver(system, name),
                 restores(system, name, backups),
                 system.changes().isEmpty()
                         ? null
@@ -104,27 +109,50 @@ public record Destruction(
         return system.uses().filter(name::isOf).distinct().toList();
     }
 
-    private static List<Server> servers(AuditedSystem system, KeyName name) {
+    /** Returns the newest capture of each node. */
+    private static Collection<Capture> newest(AuditedSystem system) {
         Map<Node, Capture> newest = new TreeMap<>();
         system.captures()
                 .forEach(capture -> newest.merge(
                         capture.node(),
                         capture,
                         (one, other) -> Comparator.comparing(Capture::written).compare(one, other) > 0 ? one : other));
+        return newest.values();
+    }
+
+    private static Set<String> filesUnder(KeyName name, Capture capture) {
+        Set<String> files = new TreeSet<>();
+        capture.principals().forEach((file, use) -> {
+            if (name.isOf(use)) {
+                files.add(file);
+            }
+        });
+        return files;
+    }
+
+    private static List<Server> leftOver(AuditedSystem system, KeyName name) {
+        List<Server> nodes = new ArrayList<>();
+        for (Capture capture : newest(system)) {
+            Set<String> files = filesUnder(name, capture);
+            files.retainAll(capture.leftOver());
+            if (!files.isEmpty()) {
+                nodes.add(new Server(capture.node(), List.copyOf(files), capture.written()));
+            }
+        }
+        return nodes;
+    }
+
+    private static List<Server> servers(AuditedSystem system, KeyName name) {
         List<Server> servers = new ArrayList<>();
-        newest.values().forEach(capture -> {
-            Set<String> files = new TreeSet<>();
-            capture.principals().forEach((file, use) -> {
-                if (name.isOf(use)) {
-                    files.add(file);
-                }
-            });
+        newest(system).forEach(capture -> {
+            Set<String> files = filesUnder(name, capture);
             Instant seen = capture.written();
             // Add these to the files from the capture. It may be newer than WAL that was waiting to be archived.
             for (LoggedChange change : since(system, capture).values()) {
                 change.named().filter(name::isOf).ifPresent(use -> files.add(change.file()));
                 seen = change.archived().isAfter(seen) ? change.archived() : seen;
             }
+            files.removeAll(capture.leftOver());
             if (!files.isEmpty()) {
                 servers.add(new Server(capture.node(), List.copyOf(files), seen));
             }
@@ -132,11 +160,15 @@ public record Destruction(
         return servers;
     }
 
-    /** Returns the last change of each key file in the WAL that the node has archived after this capture. */
+    /**
+     * Returns the last change of each key file in the WAL that the node has archived after this capture. Streamed WAL does not say
+     * which node it comes from, so it counts for each of them.
+     */
     private static Map<String, LoggedChange> since(AuditedSystem system, Capture capture) {
         Map<String, LoggedChange> last = new LinkedHashMap<>();
         system.changes().stream()
-                .filter(change -> change.node().equals(capture.node().name())
+                .filter(change -> (change.node().isEmpty()
+                                || change.node().equals(capture.node().name()))
                         && change.archived().isAfter(capture.written()))
                 .forEach(change -> last.put(change.file(), change));
         return last;

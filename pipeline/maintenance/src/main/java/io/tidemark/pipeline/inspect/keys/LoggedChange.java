@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change of pg_tde's principal keys or providers that was found in the WAL.
  *
- * @param archived when its segment was archived
+ * @param archived when its segment was archived, or its piece of streamed WAL was stored
  * @param node whose server has archived the segment; empty if that is not known
  * @param key that replay fetches; null if it fetches none
  */

@@ -11,6 +11,7 @@ import io.tidemark.pipeline.inspect.keys.AuditedSystem.Capture;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.TdeFiles;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -120,6 +121,7 @@ final class ManifestKeys {
         WalSegmentSize size = found.cluster().segmentSize();
         boolean inside = found.origin() == BackupOrigin.STOPPED
                 || (found.ownWal() != null && !found.redo().isBefore(found.archivedUntil()));
+        Set<String> leftOver = leftOver(found);
         return Optional.of(new Backup(
                 found.label(),
                 found.node(),
@@ -132,8 +134,8 @@ final class ManifestKeys {
                         : WalSegmentName.of(
                                 found.timeline(), found.archivedUntil().plus(-1), size),
                 captures.stream().map(ManifestLine.Capture::capture).toList(),
-                principals(),
-                needs(found.origin() == BackupOrigin.STOPPED || found.ownWal() != null),
+                principals(leftOver),
+                needs(found.origin() == BackupOrigin.STOPPED || found.ownWal() != null, leftOver),
                 depth == Depth.FILES ? opened : -1,
                 depth == Depth.FILES ? asFound : -1));
     }
@@ -156,22 +158,41 @@ final class ManifestKeys {
      * An incremental backup also names captures of earlier backups, for the files that have not changed. Their principal keys may
      * be retired. The restored server gets only the newest version of each key file.
      */
-    private List<PrincipalKeyUse> principals() {
+    private List<PrincipalKeyUse> principals(Set<String> leftOver) {
         return captures.stream()
                 .flatMap(line -> capture(line).stream())
                 .flatMap(capture -> capture.principals().keySet().stream())
                 .distinct()
+                .filter(file -> !leftOver.contains(file))
                 .flatMap(file -> principal(newest(file)))
                 .distinct()
                 .toList();
     }
 
-    private List<PrincipalKeyUse> needs(boolean stopped) {
+    /**
+     * Returns the files of databases that were dropped before the backup began. Replay may still write into a database that was
+     * dropped later. That also holds for any backup of a standby, whose replay begins at an old checkpoint.
+     */
+    private Set<String> leftOver(ManifestLine.Header backup) {
+        return captures.stream()
+                .flatMap(line -> capture(line).stream())
+                .filter(capture -> switch (backup.origin()) {
+                    case STOPPED -> true;
+                    case PRIMARY -> !capture.written().isAfter(backup.start().time());
+                    case STANDBY -> false;
+                })
+                .max(Comparator.comparing(Capture::written))
+                .map(Capture::leftOver)
+                .orElse(Set.of());
+    }
+
+    private List<PrincipalKeyUse> needs(boolean stopped, Set<String> leftOver) {
         Set<String> files = new TreeSet<>(wanted);
         if (depth == Depth.HEAD) {
             captures.stream()
                     .flatMap(line -> capture(line).stream())
                     .forEach(capture -> files.addAll(capture.locked()));
+            files.removeAll(leftOver);
             // If the server was running, its WAL is not part of the backup's files.
             files.removeIf(file -> !stopped && file.equals(TdeFiles.WAL_KEYS));
         }

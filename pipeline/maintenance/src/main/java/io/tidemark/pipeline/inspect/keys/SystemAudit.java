@@ -21,12 +21,19 @@ import io.tidemark.pipeline.inspect.keys.AuditedSystem.Backup;
 import io.tidemark.pipeline.inspect.keys.ManifestKeys.Depth;
 import io.tidemark.pipeline.inspect.keys.WalReading.Extent;
 import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.pipeline.tde.replay.KeyChange;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -43,12 +50,14 @@ final class SystemAudit {
     private final Captured captured;
     private final List<Backup> backups = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
+    private final UnfinishedChanges unfinished;
     private long moreDoubts;
 
     SystemAudit(Repository repository, SystemIdentifier system, Captured captured) {
         this.repository = repository;
         this.system = system;
         this.captured = captured;
+        this.unfinished = new UnfinishedChanges(repository, system, captured, this::doubt);
         captured.all().forEach(capture -> doubt(capture.problem()));
     }
 
@@ -57,13 +66,14 @@ final class SystemAudit {
     }
 
     /**
-     * Audits all backups and all WAL.
+     * Audits all backups and all WAL, also streamed WAL.
      *
      * @param progress counts stored bytes of WAL
      */
     AuditedSystem whole(Progress progress) {
         progress.expect(await(segments().map(StoredObject::sizeBytes).reduce(0L, Long::sum)));
         readManifests();
+        unfinished.readStreamed();
         return withWal(segments(), Extent.ALL, progress);
     }
 
@@ -133,12 +143,25 @@ final class SystemAudit {
     private AuditedSystem withWal(Flux<StoredObject> segments, Extent extent, Progress progress) {
         WalStretches stretches = new WalStretches();
         List<LoggedChange> changes = new ArrayList<>();
+        Map<ObjectName, WalSegmentName> partials = new LinkedHashMap<>();
         awaitEach(new WalReading(repository, captured, extent, progress).findings(segments), finding -> {
-            stretches.add(finding);
+            if (finding.isInStretch()) {
+                stretches.add(finding);
+            }
+            ObjectName partial = finding.partial();
+            if (partial != null && extent == Extent.ALL) {
+                partials.put(partial, finding.segment());
+            }
             KeyAudit.requireBounded(changes.size());
             changes.addAll(finding.changes());
             doubt(finding.doubt());
         });
+        partials.forEach(unfinished::readPartial);
+        // The first segment of the next timeline repeats the records of a partial one.
+        Set<KeyChange> known =
+                changes.stream().map(LoggedChange::change).collect(Collectors.toCollection(HashSet::new));
+        unfinished.changes().stream().filter(one -> known.add(one.change())).forEach(changes::add);
+        changes.sort(Comparator.comparing(LoggedChange::timeline).thenComparing(LoggedChange::lsn));
         if (moreDoubts > 0) {
             doubts.add("and " + moreDoubts + " more");
         }

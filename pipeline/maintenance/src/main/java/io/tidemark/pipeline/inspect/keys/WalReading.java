@@ -19,6 +19,7 @@ import io.tidemark.pipeline.tde.replay.KeyChange;
 import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.tde.replay.KeysOfReplay;
 import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,6 +72,10 @@ final class WalReading {
                     ? factsOf(object, plain.segment(), Reading.PLAIN, facts -> plain(object, plain, facts))
                     // Only needed to end a stretch of segments that are stored as found.
                     : Mono.just(plain(plain.segment(), object.modified(), List.of()));
+        }
+        if (original instanceof CatalogName.Partial partial && extent == Extent.ALL) {
+            return Mono.just(new WalFinding(
+                    partial.segment(), object.modified(), Reading.PLAIN, List.of(), List.of(), object.name(), null));
         }
         return Mono.empty();
     }
@@ -159,8 +164,9 @@ final class WalReading {
                     object.name() + " was encrypted with keys of capture \"" + capture
                             + "\", which is missing or cannot be decrypted");
         }
+        ObjectName partial = facts.json().has("partial") ? object.name() : null;
         return captured.keepsWalKeys(found)
-                ? new WalFinding(name.segment(), archived, Reading.KEPT_KEYS, List.of(), List.of(), null)
+                ? new WalFinding(name.segment(), archived, Reading.KEPT_KEYS, List.of(), List.of(), partial, null)
                 : new WalFinding(
                         name.segment(), archived, Reading.PRINCIPAL_KEY, captured.walKeys(found), List.of(), null);
     }

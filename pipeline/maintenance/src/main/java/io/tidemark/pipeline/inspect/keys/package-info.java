@@ -2,7 +2,7 @@
  * Finds out which of pg_tde's principal keys a repository's backups and WAL need, and what could not be read any more without one of them.
  * Start with {@link io.tidemark.pipeline.inspect.keys.KeyAudit}; {@link io.tidemark.pipeline.inspect.keys.Destruction} has the consequences
  * for one key.
- * Flow: captures -> manifests, WAL by names and facts -> AuditedSystem -> Destruction.
+ * Flow: captures -> manifests, WAL by names and facts, unfinished WAL by its records -> AuditedSystem -> Destruction.
  * Never asks a key server, and changes nothing.
  * Source: docs/FORMAT.md; docs/pg_tde-files.md.
  */

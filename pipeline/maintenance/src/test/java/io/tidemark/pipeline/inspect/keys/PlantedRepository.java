@@ -15,8 +15,10 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
+import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -31,6 +33,7 @@ import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.keys.OpenedRepository;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
@@ -58,6 +61,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import reactor.core.scheduler.Schedulers;
 
@@ -119,6 +123,15 @@ public final class PlantedRepository implements AutoCloseable {
         return Captures.nameOf(files);
     }
 
+    /** Stores a capture without internal keys that was made after database 5 was dropped. */
+    CaptureName captureAfterDrop(TdeSet set, String time) {
+        TdeFiles files = files(set, time).withDropped(Set.of(5L));
+        captures(NODE, time)
+                .put(repository, Captures.nameOf(files), files, Scope.FULL, null)
+                .block();
+        return Captures.nameOf(files);
+    }
+
     private static TdeFiles files(TdeSet set, String time) {
         TdeFiles found = TdeDirectory.inside(set.root().resolve(set.keyDirectory()), Scope.FULL);
         Map<String, byte[]> contents = new HashMap<>();
@@ -170,6 +183,31 @@ public final class PlantedRepository implements AutoCloseable {
                         .with("state", "opened")
                         .with("segmentSize", size.bytes())
                         .with("tdeRecords", JsonParser.parseString(records)));
+    }
+
+    /** Stores the beginning of a segment of 1 MiB as a partial segment. Its facts do not list the changes of keys. */
+    void partial(WalSegmentName segment, byte[] content, String time) {
+        put(
+                new CatalogName.Partial(SYSTEM, segment, "3364ee031880bac0").objectName(),
+                content,
+                Facts.WAL,
+                time,
+                facts -> facts.with("node", NODE.name())
+                        .with("state", "opened")
+                        .with("segmentSize", WalSegmentSize.MIN.bytes()));
+    }
+
+    /** Stores a part of a segment of 1 MiB as {@code receive} does, and returns the name of the object. */
+    ObjectName streamed(WalSegmentName segment, byte[] content, int from, int to, String time) {
+        Lsn start = segment.start(WalSegmentSize.MIN);
+        ObjectName name = new StreamPiece(SYSTEM, segment.timeline(), start.plus(from), start.plus(to)).objectName();
+        put(
+                name,
+                Arrays.copyOfRange(content, from, to),
+                StreamedSegments.KIND,
+                time,
+                facts -> facts.with("state", "opened").with("segmentSize", WalSegmentSize.MIN.bytes()));
+        return name;
     }
 
     /** Stores a segment that pg_tde has encrypted. */

@@ -23,7 +23,8 @@ final class KeyRotationsTest {
         TreeMap<String, PrincipalKeyUse> principals = new TreeMap<>();
         keys.forEach((file, key) -> principals.put(file, new PrincipalKeyUse("vault", "vault-v2", key, null, null)));
         Instant written = BEGIN.plusSeconds(hour * 3600L);
-        return new Capture(node, CaptureName.of(written, 1), written, principals, new TreeSet<>(), Set.of(), null);
+        return new Capture(
+                node, CaptureName.of(written, 1), written, principals, new TreeSet<>(), Set.of(), Set.of(), null);
     }
 
     @Test

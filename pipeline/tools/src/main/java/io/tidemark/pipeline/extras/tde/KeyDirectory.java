@@ -6,6 +6,7 @@ import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.tde.DroppedDatabases;
 import io.tidemark.pipeline.tde.KeyOpening;
 import io.tidemark.pipeline.tde.OpenedFiles;
 import io.tidemark.pipeline.tde.PrincipalKeys;
@@ -36,7 +37,18 @@ public final class KeyDirectory {
 
     /** Returns what is in the directory. If a principal key cannot be fetched, the report says so. */
     public KeyReport report() {
-        return await(use(Scope.FULL, loaded -> Mono.fromCallable(() -> KeyInventory.report(loaded))));
+        return await(Mono.usingWhen(
+                load(() -> withDropped(read(Scope.FULL)), Scope.FULL),
+                loaded -> Mono.fromCallable(() -> KeyInventory.report(loaded)),
+                loaded -> Mono.fromRunnable(loaded::close)));
+    }
+
+    /** Only the directory of a server says which databases were dropped. A copy under another name may be beside any cluster. */
+    private TdeFiles withDropped(TdeFiles found) {
+        Path dataDirectory = path.toAbsolutePath().getParent();
+        return dataDirectory != null && path.endsWith(TdeFiles.DIRECTORY)
+                ? DroppedDatabases.marked(found, dataDirectory)
+                : found;
     }
 
     /**
@@ -49,10 +61,12 @@ public final class KeyDirectory {
         return Mono.usingWhen(load(() -> read(scope), scope), work, loaded -> Mono.fromRunnable(loaded::close));
     }
 
-    /** As {@link #use}, but there may be no keys. For work that recognises plain data by its content. */
+    /** As {@link #use}, but there may be no keys. For work on a data directory that recognises plain data by its content. */
     <T> Mono<T> useIfAny(Scope scope, Function<LoadedKeys, Mono<T>> work) {
         return Mono.usingWhen(
-                load(() -> TdeDirectory.inside(path, scope), scope), work, loaded -> Mono.fromRunnable(loaded::close));
+                load(() -> withDropped(TdeDirectory.inside(path, scope)), scope),
+                work,
+                loaded -> Mono.fromRunnable(loaded::close));
     }
 
     /**

@@ -33,7 +33,11 @@ final class KeyInventory {
         Map<String, PrincipalKeyHeader> headers = new TreeMap<>(loaded.files().headers());
         List<KeyFile> files = new ArrayList<>();
         headers.forEach((name, header) -> files.add(keyFile(loaded, name, header)));
-        return new KeyReport(files, ranges(loaded.files()), providers(loaded.files(), headers), damage(loaded));
+        return new KeyReport(
+                files,
+                ranges(loaded.files()),
+                providers(loaded.files(), loaded.files().inUse().headers()),
+                damage(loaded));
     }
 
     private static KeyFile keyFile(LoadedKeys loaded, String name, PrincipalKeyHeader header) {
@@ -52,13 +56,14 @@ final class KeyInventory {
                 header.version().toString(),
                 scope(header.info().database()),
                 principal,
-                name.equals(TdeFiles.WAL_KEYS) ? List.of() : relations(loaded.files(), name));
+                name.equals(TdeFiles.WAL_KEYS) ? List.of() : relations(loaded.files(), name),
+                loaded.files().leftOver().contains(name));
     }
 
     private static List<TidemarkException> damage(LoadedKeys loaded) {
         List<TidemarkException> damage = new ArrayList<>();
         loaded.opened().damage().forEach(one -> damage.add(one.why()));
-        for (String name : loaded.files().names()) {
+        for (String name : loaded.files().inUse().names()) {
             if (loaded.opened().damageIn(name).isEmpty()) {
                 strictFault(loaded.files(), name).ifPresent(damage::add);
             }

@@ -20,7 +20,7 @@ public record KeyReport(
         List<Range> ranges,
         @Json.Hidden List<Provider> providers,
         List<TidemarkException> damage) {
-    /** Returns whether every principal key was fetched and is the right one. */
+    /** Returns whether every principal key that the server needs was fetched and is the right one. */
     public boolean allOpened() {
         return files.stream().allMatch(file -> file.principalKey().problem() == null);
     }
@@ -29,9 +29,15 @@ public record KeyReport(
      * A file with wrapped keys.
      *
      * @param scope {@code server}, {@code default}, {@code database 5}
+     * @param dropped whether its database no longer exists. Then its principal key is not fetched
      */
     public record KeyFile(
-            String file, String version, String scope, Principal principalKey, List<Relation> relations) {}
+            String file,
+            String version,
+            String scope,
+            Principal principalKey,
+            List<Relation> relations,
+            boolean dropped) {}
 
     /**
      * The principal key that wraps the keys of a file.
@@ -39,7 +45,7 @@ public record KeyReport(
      * @param provider the provider's name in pg_tde
      * @param type {@code file}, {@code vault-v2}, {@code kmip}
      * @param checkValue null if the key was not fetched
-     * @param problem why the key was not fetched; null if it was
+     * @param problem why the key could not be fetched; null if it was, or is not needed
      */
     public record Principal(
             String name,

@@ -110,7 +110,7 @@ public record ProviderChange(
         contents.put(owner + "_providers", changed.content());
         TdeFiles files = TdeFiles.of(contents, found.changed());
         Map<String, CheckValue> proven = new LinkedHashMap<>();
-        for (PrincipalKeyHeader header : found.headers().values()) {
+        for (PrincipalKeyHeader header : found.inUse().headers().values()) {
             if (TdeFiles.providerOwner(header.info()) == owner && header.info().provider() == before.id()) {
                 try (var key = await(principals.fetchByName(header, files))) {
                     proven.put(header.info().name(), key.check());
