@@ -254,6 +254,23 @@ final class EncryptedServerTest {
         assertThat(result.encryption().captures()).hasSize(2);
     }
 
+    /** The backup may have read files of the database. The next backup stores the same key files without these keys. */
+    @Test
+    void databaseDroppedDuringABackup_hasItsKeysInThatBackup_andNotInTheNext() throws IOException {
+        TdeFiles dropped = whole().withDropped(Set.of(5L));
+        served.keys = new Seen(without(EncryptedCluster.SEQUENCE), dropped);
+
+        BackupResult during = run();
+
+        assertThat(shelf.file(during.header().label(), SEQUENCE).state()).isEqualTo(FileState.OPENED);
+
+        for (String file : encrypted.set.names("rel")) {
+            Files.delete(bench.cluster.path("base/5/" + file));
+        }
+
+        assertThat(run().encryption().principals()).containsKey("wal_keys").doesNotContainKey("5_keys");
+    }
+
     /** Percona forbids this during backups, because old key files may then need a principal key that nobody has any more. */
     @Test
     void principalKeyChangedDuringABackup_leavesABackupThatEitherKeyDecrypts() throws IOException {
@@ -324,6 +341,44 @@ final class EncryptedServerTest {
         assertThat(shelf.file(result.header().label(), SEQUENCE).state()).isEqualTo(FileState.AS_FOUND);
         assertThat(result.encryption().asFound()).containsExactly(SEQUENCE);
         assertThat(events).contains(BackupEvent.KEY_MISSING);
+    }
+
+    /** The pages of such a file are noise to the backup, and no record of the WAL has their images. */
+    @Test
+    void run_ofRelationsInATablespaceThatAreGone_findsOnlyTheRealDamage() throws IOException {
+        served.tablespace(16_600, bench.scratch("space"));
+        String space = "pg_tblspc/16600/" + FakeCluster.TABLESPACE_DIRECTORY + "/5/";
+        Seen keys = new Seen(whole());
+        for (String gone : List.of("17001", "17001_fsm", "17001_vm", "17002")) {
+            // The last file has several chunks.
+            bench.cluster.write(space + gone, recordedPages(gone.equals("17002") ? 130 : 1));
+            keys.gone(space + gone);
+        }
+        served.keys = keys;
+        byte[] damaged = Files.readAllBytes(bench.cluster.path(space + "17000"));
+        damaged[FakeCluster.PAGE + 4000] ^= 1;
+        bench.cluster.write(space + "17000", damaged);
+        bench.cluster.write(space + "17000_vm", recordedPages(1));
+
+        BackupResult result = run();
+
+        assertThat(events).contains(BackupEvent.KEY_MISSING);
+        assertThat(result.badFiles())
+                .extracting(BackupResult.BadFile::path)
+                .containsExactly(space + "17000", space + "17000_vm");
+        assertThat(result.footer().badBlocks()).isEqualTo(2);
+        assertThat(shelf.file(result.header().label(), space + "17002").checksums())
+                .isEqualTo(PageChecksums.NONE);
+    }
+
+    /** Returns copies of a page that pg_tde has encrypted. */
+    private byte[] recordedPages(int count) {
+        ByteBuffer pages = ByteBuffer.allocate(count * FakeCluster.PAGE);
+        byte[] page = encrypted.set.file("rel/" + EncryptedCluster.SEQUENCE);
+        while (pages.hasRemaining()) {
+            pages.put(page);
+        }
+        return pages.array();
     }
 
     @Test
