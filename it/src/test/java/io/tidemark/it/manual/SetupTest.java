@@ -75,8 +75,10 @@ final class SetupTest {
 
         byte[] key = Files.readAllBytes(etc.resolve("box.key"));
         Files.move(safe.resolve("recovery.key"), safe.resolve("moved.key"));
-        Programs.Outcome again = setup("--repository", repository);
+        Programs.Outcome again =
+                setup("--repository", repository, "--yes", "--set", "keys.tde.kmip.ciphers.0=TLS_AES_128_GCM_SHA256");
         assertThat(again.exit()).as(again.said()).isZero();
+        assertThat(etc.resolve("tidemark.yaml")).content().contains("ciphers: [ TLS_AES_128_GCM_SHA256 ]");
         assertThat(again.output()).doesNotContain("still on this host").doesNotContainPattern("(?m)^backup ");
         assertThat(etc.resolve("box.key")).hasBinaryContent(key);
         assertThat(setup("--repository", repository + "-other").exit()).isEqualTo(8);

@@ -61,6 +61,7 @@ public sealed interface KeyProviderSettings {
      * @param ciphers names as IANA lists them; empty for Java's defaults
      * @param waits the time limits
      * @param dataDirectory of the PostgreSQL server that the private key belongs to; null if the key belongs to Tidemark
+     * @param ofPgTde whether these settings come from pg_tde's own files, and not from {@code keys.provider}
      */
     record InKmip(
             String name,
@@ -72,7 +73,8 @@ public sealed interface KeyProviderSettings {
             @Nullable String serverName,
             List<String> ciphers,
             Waits waits,
-            @Nullable Path dataDirectory)
+            @Nullable Path dataDirectory,
+            boolean ofPgTde)
             implements KeyProviderSettings {
         public InKmip {
             hosts = List.copyOf(hosts);
@@ -89,12 +91,33 @@ public sealed interface KeyProviderSettings {
                 @Nullable String serverName,
                 List<String> ciphers,
                 Waits waits) {
-            this(name, hosts, certificate, key, password, trust, serverName, ciphers, waits, null);
+            this(
+                    name,
+                    hosts,
+                    certificate,
+                    key,
+                    password,
+                    trust,
+                    serverName,
+                    ciphers,
+                    waits,
+                    null,
+                    /* ofPgTde= */ false);
         }
 
         public InKmip withHosts(List<KmipHost> others) {
             return new InKmip(
-                    name, others, certificate, key, password, trust, serverName, ciphers, waits, dataDirectory);
+                    name,
+                    others,
+                    certificate,
+                    key,
+                    password,
+                    trust,
+                    serverName,
+                    ciphers,
+                    waits,
+                    dataDirectory,
+                    ofPgTde);
         }
 
         /** @param whole limit for one operation, with all hosts and repetitions */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param recoveryPassphrase of that file; null if the file is not encrypted
  * @param memory file in which Tidemark remembers the keyset generations that it has used; null for the default place
  * @param cache for the keys of key servers
+ * @param tdeCiphers for the KMIP servers that pg_tde's own providers name; empty for the defaults
  */
 public record KeySettings(
         SortedMap<String, KeyProviderSettings> providers,
@@ -23,9 +24,11 @@ public record KeySettings(
         @Nullable Path recoveryKey,
         @Nullable SecretReference recoveryPassphrase,
         @Nullable Path memory,
-        KeyCacheSettings cache) {
+        KeyCacheSettings cache,
+        List<String> tdeCiphers) {
     public KeySettings {
         providers = Collections.unmodifiableSortedMap(new TreeMap<>(providers));
         recipients = List.copyOf(recipients);
+        tdeCiphers = List.copyOf(tdeCiphers);
     }
 }

@@ -227,6 +227,10 @@ public final class ConfiguredKeys {
                 : servers.cached(provider, settings.cache());
     }
 
+    List<String> tdeCiphers() {
+        return settings.tdeCiphers();
+    }
+
     KeyCacheSettings cache() {
         return settings.cache();
     }

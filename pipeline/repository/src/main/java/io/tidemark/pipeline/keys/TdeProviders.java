@@ -108,9 +108,10 @@ public final class TdeProviders {
                     null,
                     path(provider, options.caPath()),
                     null,
-                    List.of(),
+                    keys.tdeCiphers(),
                     WAITS,
-                    dataDirectory);
+                    dataDirectory,
+                    /* ofPgTde= */ true);
         } catch (IllegalArgumentException noHost) {
             throw unusable(provider, noHost.getMessage(), noHost);
         }

@@ -94,7 +94,7 @@ public final class RecoverySheet {
         if (place instanceof RepositoryPlace.Bucket) {
             lines.add("  export AWS_ACCESS_KEY_ID=ID AWS_SECRET_ACCESS_KEY=SECRET");
         }
-        lines.addAll(command(settings, List.of()));
+        lines.addAll(command(settings, ciphers(configuration)));
         lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
         lines.add("");
         lines.add(
@@ -115,6 +115,15 @@ public final class RecoverySheet {
         settings.forEach(setting -> lines.add("    --set " + Printable.of(ShellWord.of(setting)) + " \\"));
         lines.add("    --set keys.recovery-key=/PATH/recovery.key");
         return lines;
+    }
+
+    /** Returns the options without which the key server of pg_tde does not answer. */
+    private static List<String> ciphers(EffectiveConfiguration configuration) {
+        return configuration.lines().stream()
+                .filter(line ->
+                        line.key().startsWith("keys.tde.") && !line.origin().equals("default"))
+                .map(line -> "--set " + ShellWord.of(line.key() + "=" + line.value()))
+                .toList();
     }
 
     private static List<String> newPrincipalKey(InitReport report, EffectiveConfiguration configuration) {

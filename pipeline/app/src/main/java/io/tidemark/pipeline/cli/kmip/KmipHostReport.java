@@ -65,8 +65,7 @@ record KmipHostReport(
                 found == null ? null : server(found, now),
                 failure == null
                         ? null
-                        : new Failure(
-                                failure.code(), check, failure.operation(), failure.getMessage(), failure.hint()));
+                        : new Failure(failure.code(), check, failure.operation(), failure.getMessage(), host.hint()));
     }
 
     private static Server server(Found found, Instant now) {

@@ -44,7 +44,7 @@ final class KmipHostText {
             }
         } else if (failure != null) {
             out.println(Printable.of("FAILED  " + host.host() + "  " + what(failure) + ": " + failure.getMessage()));
-            out.println("        HINT: " + Printable.of(failure.hint()));
+            out.println("        HINT: " + Printable.of(host.hint()));
             CertificateFacts ours = host.ours();
             if (ours != null && ours.left(now).isNegative()) {
                 out.println("        our own certificate: " + days(ours));

@@ -162,7 +162,7 @@ public final class SetupCommand implements Verb {
             return replace(configured, choice);
         }
         return name == null || configured.configuration().clusters().containsKey(name)
-                ? complete(configured, choice.configured())
+                ? complete(configured, choice.configured(), context.options().set())
                 : add(configured, name, choice.added());
     }
 
@@ -207,18 +207,31 @@ public final class SetupCommand implements Verb {
         return steps.finish(SetupSteps.Backup.ALWAYS);
     }
 
-    /** Does what is still missing for a cluster, and leaves the configuration as it is. */
-    private ExitCode complete(CommandContext context, LocalServer server) {
+    /** Does what is still missing for a cluster, and leaves the configuration as it is, except for cipher suites. */
+    private ExitCode complete(CommandContext configured, LocalServer server, List<String> given) {
+        ChangedConfiguration changed = ChangedConfiguration.withCiphers(
+                configured.effective(), configured.cluster().name(), given);
+        changed.requireWritable();
+        CommandContext context = SetupSteps.with(configured, changed.text(), List.of());
         SetupSteps steps = new SetupSteps(context, server);
         boolean hasRepository = steps.hasRepository();
         if (hasRepository) {
             steps.requireKnownSystem();
         }
-        if (!hasRepository || steps.changesServer() || dryRun) {
-            steps.printPlan(null, null);
+        boolean hasCiphers = !changed.changes().isEmpty();
+        if (!hasRepository || steps.changesServer() || hasCiphers || dryRun) {
+            if (hasCiphers) {
+                steps.printChange(changed, "only these cipher suites are offered to the key server");
+            } else {
+                steps.printPlan(null, null);
+            }
             if (!mayGoOn(context)) {
                 return ExitCode.DONE;
             }
+        }
+        changed.write();
+        if (hasCiphers && hasRepository) {
+            steps.printSheetIsOld();
         }
         if (!hasRepository) {
             steps.printSheet(steps.makeRepository(InitAdmission.Mode.REFUSE, Initialise.RecoveryKey.REQUIRED));

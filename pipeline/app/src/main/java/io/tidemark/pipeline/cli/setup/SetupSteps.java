@@ -242,6 +242,10 @@ final class SetupSteps {
         out.println();
     }
 
+    void printSheetIsOld() {
+        line("note", "a restore needs these settings too: " + command("init") + " prints the recovery sheet again");
+    }
+
     /** Lets the server archive. If it does so already, checks everything and takes the first backup. */
     ExitCode finish(Backup backup) {
         if (changesServer()) {

@@ -17,14 +17,19 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
-/** What {@code setup} changes in a configuration that exists: it adds a cluster, or gives one another server. The methods block. */
+/** What {@code setup} changes in a configuration that exists: it adds a cluster, gives one another server, or names cipher suites. The methods block. */
 public final class ChangedConfiguration {
+    /** The only settings outside of its cluster that setup changes. Without them, it may be unable to reach a key server. */
+    private static final Pattern CIPHERS =
+            Pattern.compile("keys\\.(tde|provider\\.[^.=]+)\\.kmip\\.ciphers\\.[0-9]+=.*");
+
     private final EffectiveConfiguration before;
     private final String own;
     private final Map<String, String> changes = new LinkedHashMap<>();
 
-    /** @param given values of {@code --set}. Those of other clusters, and those that all share, may only repeat the file */
+    /** @param given values of {@code --set}. Those of other clusters, and those that all share except for cipher suites, may only repeat the file */
     public ChangedConfiguration(EffectiveConfiguration before, String cluster, List<String> given) {
         this.before = before;
         this.own = "cluster." + cluster + ".";
@@ -32,6 +37,10 @@ public final class ChangedConfiguration {
             String[] parts = assignment.split("=", 2);
             if (parts.length == 2 && parts[0].startsWith(own)) {
                 changes.put(parts[0], parts[1]);
+            } else if (CIPHERS.matcher(assignment).matches()) {
+                if (!has(parts[0], parts[1])) {
+                    changes.put(parts[0], parts[1]);
+                }
             } else if (parts.length < 2 || !has(parts[0], parts[1])) {
                 throw new UsageError(
                         "setup changes only the settings of cluster " + cluster + ", and not " + parts[0],
@@ -51,6 +60,14 @@ public final class ChangedConfiguration {
                     before.configuration().clusters().firstKey());
         }
         return changed;
+    }
+
+    /** Takes only the cipher suites from the values of {@code --set}. */
+    public static ChangedConfiguration withCiphers(EffectiveConfiguration before, String cluster, List<String> given) {
+        return new ChangedConfiguration(
+                before,
+                cluster,
+                given.stream().filter(CIPHERS.asMatchPredicate()).toList());
     }
 
     private boolean has(String key, String value) {

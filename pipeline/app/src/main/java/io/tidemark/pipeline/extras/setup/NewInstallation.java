@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -45,6 +46,9 @@ public final class NewInstallation {
     private static final String HEADING =
             "# Written by tidemark setup. `tidemark config reference` explains every setting.\n";
     private static final int KEY_BYTES = 32;
+
+    /** The settings of a KMIP server that stands in for a provider of pg_tde. The provider {@code box} is the repository key. */
+    private static final Pattern KMIP_SERVER = Pattern.compile("keys\\.provider\\.(?!box\\.)[^.]+\\.kmip\\..+");
 
     /** The server's archive_command does not have the variables of the shell, so their values go into files. */
     private static final Map<String, String> CREDENTIALS =
@@ -104,7 +108,7 @@ public final class NewInstallation {
         int equals = assignment.indexOf('=');
         String key = assignment.substring(0, Math.max(0, equals));
         if (Settings.of(Setting.split(key)).isEmpty()
-                || key.startsWith("keys.provider.")
+                || key.startsWith("keys.provider.") && !KMIP_SERVER.matcher(key).matches()
                 || key.startsWith("keys.recipients.")) {
             throw new UsageError(
                     "setup cannot write --set " + key,

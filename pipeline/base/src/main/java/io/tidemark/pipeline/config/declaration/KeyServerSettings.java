@@ -117,6 +117,15 @@ public final class KeyServerSettings {
                     + " certificate). Tidemark then offers only these. Without it, Netty's defaults.",
             "TLS_RSA_WITH_AES_128_CBC_SHA256");
 
+    public static final Setting<String> TDE_KMIP_CIPHER = new Setting<>(
+            "keys.tde.kmip.ciphers.#",
+            new SettingType.CipherName(),
+            null,
+            Disclosure.OPEN,
+            "Cipher suites by their IANA names, for the KMIP servers that pg_tde's own providers name, in all clusters. Tidemark then offers them only these."
+                    + " PyKMIP with an RSA certificate needs this. Without it, Netty's defaults.",
+            "TLS_RSA_WITH_AES_128_CBC_SHA256");
+
     public static final Setting<Duration> KMIP_CONNECT_TIMEOUT = new Setting<>(
             "keys.provider.*.kmip.connect-timeout",
             new SettingType.Time("100ms", "1m"),
@@ -157,7 +166,8 @@ public final class KeyServerSettings {
             KMIP_CIPHER,
             KMIP_CONNECT_TIMEOUT,
             KMIP_REQUEST_TIMEOUT,
-            KMIP_DEADLINE);
+            KMIP_DEADLINE,
+            TDE_KMIP_CIPHER);
 
     private KeyServerSettings() {}
 }

@@ -16,6 +16,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Changes single settings in the text of a valid configuration file. Comments, order and layout stay as they are. */
 public final class ConfigurationEdit {
@@ -64,6 +65,9 @@ public final class ConfigurationEdit {
 
     private String set(Node node, List<String> key, String value) {
         int start = offset(node.getStartMark());
+        if (node instanceof SequenceNode list && key.size() == 1 && isNumber(key.get(0))) {
+            return setItem(list, Integer.parseInt(key.get(0)), value);
+        }
         if (key.isEmpty() || !(node instanceof MappingNode mapping)) {
             int end = offset(node.getEndMark());
             return replaced(start, end, (start == end ? " " : "") + inBraces(key, value));
@@ -83,14 +87,35 @@ public final class ConfigurationEdit {
         }
         int margin = mapping.getStartMark().orElseThrow().getColumn();
         StringBuilder lines = new StringBuilder();
-        for (int depth = 0; depth < key.size(); depth++) {
+        int names = isNumber(key.get(key.size() - 1)) ? key.size() - 1 : key.size();
+        for (int depth = 0; depth < names; depth++) {
             lines.append('\n')
                     .append(" ".repeat(margin + 2 * depth))
                     .append(key.get(depth))
                     .append(':');
         }
         int endOfLine = text.indexOf('\n', endOfLastValue(mapping) - 1);
-        return replaced(endOfLine, endOfLine, lines + " " + value);
+        return replaced(endOfLine, endOfLine, lines + " " + inBraces(key.subList(names, key.size()), value));
+    }
+
+    /** Replaces an item of a list, or adds one at its end. */
+    private String setItem(SequenceNode list, int number, String value) {
+        if (number < list.getValue().size()) {
+            return set(list.getValue().get(number), List.of(), value);
+        }
+        if (list.getFlowStyle() == FlowStyle.FLOW) {
+            int bracket = offset(list.getEndMark()) - 1;
+            return replaced(bracket, bracket, (list.getValue().isEmpty() ? "" : ", ") + value + " ");
+        }
+        int endOfLine = text.indexOf('\n', endOfLastValue(list) - 1);
+        return replaced(
+                endOfLine,
+                endOfLine,
+                "\n" + " ".repeat(list.getStartMark().orElseThrow().getColumn()) + "- " + value);
+    }
+
+    private static boolean isNumber(String part) {
+        return part.matches("[0-9]{1,4}");
     }
 
     /** The parser ends a block only after the comments of the next setting. */
@@ -103,7 +128,11 @@ public final class ConfigurationEdit {
     }
 
     private static String inBraces(List<String> key, String value) {
-        return key.isEmpty() ? value : "{ " + key.get(0) + ": " + inBraces(key.subList(1, key.size()), value) + " }";
+        if (key.isEmpty()) {
+            return value;
+        }
+        String below = inBraces(key.subList(1, key.size()), value);
+        return isNumber(key.get(0)) ? "[ " + below + " ]" : "{ " + key.get(0) + ": " + below + " }";
     }
 
     private int offset(Optional<Mark> mark) {

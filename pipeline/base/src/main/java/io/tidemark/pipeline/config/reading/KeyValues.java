@@ -12,6 +12,7 @@ import io.tidemark.pipeline.config.declaration.Settings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -104,13 +105,23 @@ final class KeyValues {
                         name, hosts, certificate.get(), key, password, trust.get(), serverName, ciphers, waits));
     }
 
+    List<String> tdeCiphers() {
+        return list(KeyServerSettings.TDE_KMIP_CIPHER);
+    }
+
+    private static String[] item(int number, String... names) {
+        String[] all = Arrays.copyOf(names, names.length + 1);
+        all[names.length] = Integer.toString(number);
+        return all;
+    }
+
     /** Returns the values of a list, in the order of their numbers. */
-    private <T> List<T> list(Setting<T> setting, String name) {
+    private <T> List<T> list(Setting<T> setting, String... names) {
         List<T> list = new ArrayList<>();
         for (int i = 0; i < MOST_LISTED; i++) {
-            values.value(setting, name, Integer.toString(i)).ifPresent(list::add);
+            values.value(setting, item(i, names)).ifPresent(list::add);
         }
-        String tooMany = setting.key(name, Integer.toString(MOST_LISTED));
+        String tooMany = setting.key(item(MOST_LISTED, names));
         if (values.isGiven(tooMany)) {
             faults.add(values.originOf(tooMany), tooMany + ": more than " + MOST_LISTED + " items");
         }

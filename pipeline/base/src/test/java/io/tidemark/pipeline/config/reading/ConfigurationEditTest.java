@@ -44,6 +44,31 @@ final class ConfigurationEditTest {
         assertThat(edited.content()).contains("# mine");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "keys:\n  memory: /m # mine\n",
+                "keys: { memory: /m } # mine\n",
+                "keys: { tde: { kmip: { ciphers: [ TLS_AES_256_GCM_SHA384 ] } } } # mine\n",
+                "keys:\n  tde:\n    kmip:\n      ciphers:\n        - TLS_AES_256_GCM_SHA384 # mine\n  memory: /m\n"
+            })
+    void list_isMadeOrChanged(String text) {
+        EffectiveConfiguration.Text edited = ConfigurationEdit.with(
+                new EffectiveConfiguration.Text("t.yaml", text),
+                new TreeMap<>(Map.of(
+                        "keys.tde.kmip.ciphers.0",
+                        "TLS_RSA_WITH_AES_128_CBC_SHA256",
+                        "keys.tde.kmip.ciphers.1",
+                        "TLS_AES_128_GCM_SHA256")));
+
+        assertThat(ConfigurationReader.readAgain(edited, List.of(), Map.of(), Path.of("/"))
+                        .configuration()
+                        .keys()
+                        .tdeCiphers())
+                .containsExactly("TLS_RSA_WITH_AES_128_CBC_SHA256", "TLS_AES_128_GCM_SHA256");
+        assertThat(edited.content()).contains("# mine");
+    }
+
     @Test
     void defaultCluster_thatIsNotConfigured_isAFault() {
         EffectiveConfiguration.Text file =

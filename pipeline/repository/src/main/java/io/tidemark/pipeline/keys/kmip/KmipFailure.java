@@ -6,6 +6,8 @@ import io.tidemark.kmip.KmipException.TlsRefused.Whose;
 import io.tidemark.kmip.message.ResultReason;
 import io.tidemark.kmip.message.ResultReason.Meaning;
 import io.tidemark.kmip.ttlv.MalformedMessage;
+import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.config.declaration.KeyServerSettings;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import java.util.regex.Pattern;
@@ -19,9 +21,23 @@ public final class KmipFailure {
 
     private KmipFailure() {}
 
-    /** Returns the client's failure as {@code KeysFailed}, with the same message and hint. */
-    static KeysFailed keysFailed(KmipException failure) {
-        return new KeysFailed(reason(failure), String.valueOf(failure.getMessage()), failure.hint(), failure);
+    /** Returns the client's failure as {@code KeysFailed}, with the same message. */
+    static KeysFailed keysFailed(KmipException failure, String hint) {
+        return new KeysFailed(reason(failure), String.valueOf(failure.getMessage()), hint, failure);
+    }
+
+    /** Returns the client's hint. If the server shares no cipher suite with us, the hint names the setting that helps. */
+    static String hint(KmipException failure, KeyProviderSettings.InKmip settings) {
+        if (!(failure instanceof TlsRefused refused) || refused.check() != TlsRefused.Check.NOTHING_IN_COMMON) {
+            return failure.hint();
+        }
+        String setting = settings.ofPgTde()
+                ? KeyServerSettings.TDE_KMIP_CIPHER.key("0")
+                : KeyServerSettings.KMIP_CIPHER.key(settings.name(), "0");
+        return settings.ciphers().isEmpty()
+                ? "name a cipher suite that the server has. For PyKMIP with an RSA certificate: --set " + setting
+                        + "=TLS_RSA_WITH_AES_128_CBC_SHA256, which has no forward secrecy; `tidemark setup` writes that option into the configuration"
+                : failure.hint() + "; the setting is " + setting;
     }
 
     /** Returns the failure for an answer that could be read but contradicts itself. */

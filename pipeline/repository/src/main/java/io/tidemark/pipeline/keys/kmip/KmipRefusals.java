@@ -46,7 +46,7 @@ final class KmipRefusals {
                 Reason reason = KmipFailure.reason(failure);
                 yield reason == Reason.UNREACHABLE
                         ? away(failure, reference)
-                        : failed(reason, said(failure), failure.hint(), failure);
+                        : failed(reason, said(failure), KmipFailure.hint(failure, server.settings()), failure);
             }
             case FILES_UNUSABLE -> Mono.just(new UsageError(named(said(failure)), failure.hint(), failure));
         };

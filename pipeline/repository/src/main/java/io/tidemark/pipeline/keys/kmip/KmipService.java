@@ -10,6 +10,7 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.kmip.tls.TlsSource;
 import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.failure.KeysFailed;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -49,14 +50,22 @@ public final class KmipService {
         return settings.hosts();
     }
 
+    /** Returns what the user can do about a failure of this service. */
+    public String hint(KmipException failure) {
+        return KmipFailure.hint(failure, settings);
+    }
+
+    private KeysFailed keysFailed(KmipException failure) {
+        return KmipFailure.keysFailed(failure, hint(failure));
+    }
+
     /** Sends a request in the KMIP version that suits it. */
     public <A> Mono<A> ask(RequestPayload<A> payload) {
-        return all.flatMap(client -> client.ask(payload)).onErrorMap(KmipException.class, KmipFailure::keysFailed);
+        return all.flatMap(client -> client.ask(payload)).onErrorMap(KmipException.class, this::keysFailed);
     }
 
     public <A> Mono<A> ask(RequestPayload<A> payload, ProtocolVersion version) {
-        return all.flatMap(client -> client.ask(payload, version))
-                .onErrorMap(KmipException.class, KmipFailure::keysFailed);
+        return all.flatMap(client -> client.ask(payload, version)).onErrorMap(KmipException.class, this::keysFailed);
     }
 
     /** Connects to one host and sends a request. Fails with {@code KmipException}, so that a report can show the details. */
@@ -75,7 +84,7 @@ public final class KmipService {
 
     /** Returns what a new connection to one host shows. */
     public Mono<HostReport> examine(KmipHost host) {
-        return all.flatMap(client -> client.examine(host)).onErrorMap(KmipException.class, KmipFailure::keysFailed);
+        return all.flatMap(client -> client.examine(host)).onErrorMap(KmipException.class, this::keysFailed);
     }
 
     /** Returns the facts of our own certificate; empty if we have none. Fails if its files cannot be used. */
@@ -89,8 +98,7 @@ public final class KmipService {
     }
 
     private Mono<KmipTls> files() {
-        return all.then(clients.inTime(settings, tls.current()))
-                .onErrorMap(KmipException.class, KmipFailure::keysFailed);
+        return all.then(clients.inTime(settings, tls.current())).onErrorMap(KmipException.class, this::keysFailed);
     }
 
     /** Returns a description of the owner for whom the server is asked, for messages. */

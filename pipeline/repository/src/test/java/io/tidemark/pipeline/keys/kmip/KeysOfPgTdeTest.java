@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.keys.kmip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.KeyAccess;
 import io.tidemark.crypto.SecretBytes;
@@ -9,11 +10,15 @@ import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.kmip.message.Operation;
 import io.tidemark.kmip.testing.Dialect;
+import io.tidemark.kmip.testing.ServerTls;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.TdeProviders;
+import io.tidemark.pipeline.keys.provider.KeyProvider;
+import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.TdeFiles;
@@ -24,7 +29,10 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -45,15 +53,7 @@ final class KeysOfPgTdeTest {
                         () -> loops, files, new SecureRandom(), Map.of(), EventLog::silent, Clock.systemUTC());
                 SecretBytes principal = recorded.principalKey(header)) {
             kms.keys.keep(Kms.ALICE, header.info().name(), principal.copy(KeyAccess.insecure()));
-            ProviderFile.Provider provider = new ProviderFile.Provider(
-                    header.info().provider(),
-                    "kms",
-                    new ProviderFile.KmipOptions(
-                            "localhost",
-                            kms.server.port(),
-                            kms.pki.file("client-alice.crt").toString(),
-                            kms.pki.file("client-alice.key").toString(),
-                            kms.pki.file("ca.crt").toString()));
+            ProviderFile.Provider provider = provider(kms, header.info().provider());
             TdeFiles keyFiles = TdeFiles.of(
                     Map.of(
                             "1664_providers",
@@ -61,14 +61,7 @@ final class KeysOfPgTdeTest {
                                     .with(provider)
                                     .content()),
                     Instant.EPOCH);
-            ConfiguredKeys keys = new ConfiguredKeys(
-                    ConfigurationReader.read(null, List.of(), Map.of(), directory)
-                            .configuration()
-                            .keys(),
-                    Map.of(),
-                    new SecureRandom(),
-                    files,
-                    servers);
+            ConfiguredKeys keys = keys(servers, files);
 
             for (int segment = 0; segment < 110; segment++) {
                 if (segment == 100) {
@@ -82,5 +75,64 @@ final class KeysOfPgTdeTest {
         } finally {
             loops.close().block();
         }
+    }
+
+    @Test
+    @EnabledForJreRange(max = JRE.JAVA_23, disabledReason = "Java 24 and later have no TLS_RSA suites")
+    void serverWithoutForwardSecrecy_isRefusedWithASettingThatHelps() {
+        String suite = "TLS_RSA_WITH_AES_128_CBC_SHA256";
+        String setting = "keys.tde.kmip.ciphers.0=" + suite;
+        EventLoops loops = EventLoops.open(1);
+        Scheduler files = Schedulers.boundedElastic();
+        try (Kms kms = new Kms(
+                        directory,
+                        Dialect.PYKMIP,
+                        loops,
+                        ServerTls.good().protocols("TLSv1.2").ciphers(suite));
+                KeyServers servers = new KeyServers(
+                        () -> loops, files, new SecureRandom(), Map.of(), EventLog::silent, Clock.systemUTC())) {
+            kms.keys.keep(Kms.ALICE, "first", new byte[16]);
+            KeyReference first = KeyReference.named("first");
+            Function<ConfiguredKeys, KeyProvider> ofPgTde =
+                    keys -> new TdeProviders(TdeProviders.StandIns.of(Map.of()), keys, servers, directory, files)
+                            .of(provider(kms, -1));
+
+            assertThatThrownBy(ofPgTde.apply(keys(servers, files)).fetch(first)::block)
+                    .isInstanceOfSatisfying(
+                            KeysFailed.class,
+                            refused -> assertThat(refused.hint().orElseThrow()).contains("--set " + setting));
+            assertThatThrownBy(kms.provider().fetch(first)::block)
+                    .isInstanceOfSatisfying(
+                            KeysFailed.class,
+                            refused -> assertThat(refused.hint().orElseThrow())
+                                    .contains("--set keys.provider.under-test.kmip.ciphers.0=" + suite));
+
+            ofPgTde.apply(keys(servers, files, setting)).fetch(first).block().close();
+        } finally {
+            loops.close().block();
+        }
+    }
+
+    private static ProviderFile.Provider provider(Kms kms, int id) {
+        return new ProviderFile.Provider(
+                id,
+                "kms",
+                new ProviderFile.KmipOptions(
+                        "localhost",
+                        kms.server.port(),
+                        kms.pki.file("client-alice.crt").toString(),
+                        kms.pki.file("client-alice.key").toString(),
+                        kms.pki.file("ca.crt").toString()));
+    }
+
+    private ConfiguredKeys keys(KeyServers servers, Scheduler files, String... settings) {
+        return new ConfiguredKeys(
+                ConfigurationReader.read(null, List.of(settings), Map.of(), directory)
+                        .configuration()
+                        .keys(),
+                Map.of(),
+                new SecureRandom(),
+                files,
+                servers);
     }
 }

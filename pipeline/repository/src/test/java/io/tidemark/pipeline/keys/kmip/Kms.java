@@ -31,9 +31,13 @@ final class Kms implements AutoCloseable {
     private final KmipClients servers;
 
     Kms(Path directory, Dialect dialect, EventLoops loops) {
+        this(directory, dialect, loops, ServerTls.good());
+    }
+
+    Kms(Path directory, Dialect dialect, EventLoops loops, ServerTls tls) {
         this.pki = Pki.in(directory);
         this.keys = new ScriptedKms(dialect);
-        this.server = ScriptedKmipServer.start(pki, ServerTls.good(), keys);
+        this.server = ScriptedKmipServer.start(pki, tls, keys);
         this.servers = new KmipClients(() -> loops, Schedulers.boundedElastic(), new SecureRandom(), Map.of());
     }
 

@@ -30,12 +30,14 @@ public final class ServerDiagnosis {
      * @param ours our certificate; null if we have none
      * @param found null if the host cannot be used
      * @param failure null if the host can be used
+     * @param hint what to do about the failure; empty if there is none
      */
     public record Host(
             KmipHost host,
             @Nullable CertificateFacts ours,
             @Nullable Found found,
-            @Nullable KmipException failure) {}
+            @Nullable KmipException failure,
+            String hint) {}
 
     /** @param version the version in which requests are sent */
     public record Found(HostReport report, ProtocolVersion version, Query.Answer answer) {}
@@ -45,9 +47,9 @@ public final class ServerDiagnosis {
         CertificateFacts ours = awaitOptional(service.ours()).orElse(null);
         try {
             var seen = await(service.look(host, QUESTION));
-            return new Host(host, ours, new Found(seen.report(), seen.version(), seen.answer()), null);
+            return new Host(host, ours, new Found(seen.report(), seen.version(), seen.answer()), null, "");
         } catch (KmipException failure) {
-            return new Host(host, ours, null, failure);
+            return new Host(host, ours, null, failure, service.hint(failure));
         }
     }
 }
