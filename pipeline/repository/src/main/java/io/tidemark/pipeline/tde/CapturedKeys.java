@@ -13,9 +13,11 @@ import io.tidemark.pipeline.tde.TdeFiles.Scope;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
 import io.tidemark.sinks.ObjectMissing;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -31,6 +33,9 @@ import reactor.core.publisher.Mono;
 public final class CapturedKeys {
     /** Enough, because a server makes a few captures a day, and damage is most likely recent. */
     private static final int MOST_EARLIER = 100;
+
+    /** So many of the newest captures are tried, because several of them may be from the same second. */
+    private static final int MOST_LATER = 4;
 
     private final CaptureReader captures;
     private final KeyOpening opening;
@@ -64,7 +69,7 @@ public final class CapturedKeys {
         }
         WalKeyFile ranges = files.walKeys()
                 .orElseThrow(() -> new IntegrityFailed("capture " + capture + " of node " + node + " has no WAL keys"));
-        return kept(node, later(capture), keys -> within(ranges, keys))
+        return kept(node, perhapsLater(capture), keys -> within(ranges, keys))
                 .switchIfEmpty(Mono.defer(() -> opened(files).flatMap(keys -> completed(node, capture, ranges, keys))))
                 .onErrorResume(
                         KeysFailed.class,
@@ -88,6 +93,11 @@ public final class CapturedKeys {
 
     private static Predicate<CaptureName> later(CaptureName than) {
         return capture -> capture.compareTo(than) > 0;
+    }
+
+    /** Captures of the same second are in no order. */
+    private static Predicate<CaptureName> perhapsLater(CaptureName than) {
+        return capture -> !capture.equals(than) && !capture.time().isBefore(than.time());
     }
 
     /** @param use receives keys, given, and returns the wanted ones; the first result with all keys of WAL is used */
@@ -154,15 +164,32 @@ public final class CapturedKeys {
      * opens the same internal keys.
      */
     private Mono<InternalKeys> newest(Node node, CaptureName than, Set<String> baseIvs, WalKeyFile ranges) {
-        return captures.of(node)
-                .filter(later(than))
-                .collectList()
-                .flatMapIterable(CapturedKeys::newestFirst)
-                .transform(inTurn(capture -> captures.files(node, capture), 1))
-                .filter(files -> files.walBaseIvs().containsAll(baseIvs))
-                .next()
-                .flatMap(this::opened)
-                .map(keys -> within(ranges, keys));
+        return Mono.defer(() -> {
+            List<KeysFailed> failures = new ArrayList<>();
+            return captures.of(node)
+                    .filter(perhapsLater(than))
+                    .collectList()
+                    .flatMapIterable(CapturedKeys::newestFirst)
+                    .transform(inTurn(capture -> captures.files(node, capture), 1))
+                    .filter(files -> files.walBaseIvs().containsAll(baseIvs))
+                    .take(MOST_LATER)
+                    .distinct(CapturedKeys::wayToKey)
+                    .transform(inTurn(
+                            files -> opened(files)
+                                    .doOnError(KeysFailed.class, failures::add)
+                                    .onErrorComplete(KeysFailed.class),
+                            1))
+                    .next()
+                    .doOnDiscard(InternalKeys.class, InternalKeys::close)
+                    .map(keys -> within(ranges, keys))
+                    .switchIfEmpty(Mono.defer(() -> failures.isEmpty() ? Mono.empty() : Mono.error(failures.get(0))));
+        });
+    }
+
+    private static Optional<List<Object>> wayToKey(TdeFiles files) {
+        return files.walKeys()
+                .flatMap(WalKeyFile::header)
+                .map(header -> List.of(header.info().name(), files.provider(header.info())));
     }
 
     private static List<CaptureName> newestFirst(List<CaptureName> captures) {

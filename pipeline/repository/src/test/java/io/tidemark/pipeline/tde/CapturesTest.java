@@ -8,6 +8,7 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.crypto.tde.keys.InternalKey;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.crypto.tde.keys.RelationKeyFile;
 import io.tidemark.crypto.tde.wal.WalEncryptionRange;
 import io.tidemark.pipeline.catalog.CaptureMemory;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
@@ -153,6 +155,38 @@ final class CapturesTest {
                             KeysFailed.class,
                             why -> assertThat(why.isTransient()).isTrue());
             assertThat(answers).isEmpty();
+        }
+    }
+
+    /** A key ring is moved while a segment is archived. The names of two captures in one second do not say which is the later one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void laterCaptureOfTheSameSecond_givesTheKeys_whateverItsName(boolean keysAreKept) throws IOException {
+        TdeSet set = TdeSet.bundled("aes256");
+        TdeFiles before = TdeDirectory.inside(set.root().resolve("pg_tde"), Scope.WAL);
+        Path moved = ring(set.file("keyring.per"));
+        ProviderFile providers = before.providers(1664).orElseThrow();
+        TdeFiles after = before.with(
+                "1664_providers",
+                providers
+                        .with(new ProviderFile.Provider(
+                                providers.providers().get(0).id(),
+                                "lab",
+                                new ProviderFile.FileOptions(moved.toString())))
+                        .content());
+        Instant second = Instant.parse("2026-01-01T00:00:00Z");
+
+        try (Repository repository = OpenedRepository.on(store);
+                OpenedFiles closed = one(new KeyOpening(DatabaseKeys.asDescribed()).open(before, Scope.WAL));
+                OpenedFiles opened = open(after, moved)) {
+            put(repository, CaptureName.of(second, 2), before, Scope.WAL, closed);
+            put(repository, CaptureName.of(second, 1), after, Scope.WAL, keysAreKept ? opened : closed);
+
+            try (InternalKeys keys =
+                    one(new CapturedKeys(new CaptureReader(repository.objects(), SYSTEM), DatabaseKeys.asDescribed())
+                            .of(NODE, CaptureName.of(second, 2)))) {
+                assertThat(keys.wal().isOpen()).isTrue();
+            }
         }
     }
 
