@@ -1,9 +1,9 @@
 package io.tidemark.it.history;
 
+import io.tidemark.it.cluster.AskedSeeds;
 import io.tidemark.it.cluster.Effort;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.s3.S3Servers;
-import java.util.Arrays;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,10 +28,7 @@ final class HistoryTest {
     static LongStream seeds() {
         // Seeds 2 and 3 upgrade, weeks pass in seed 2, and seed 6 takes backups from WAL summaries.
         String fixed = Effort.atLeast(2) ? "1-" + Effort.scaled(4, 200) : "1-3,6";
-        return Arrays.stream(System.getProperty("tidemark.seeds", fixed).split(",", -1))
-                .map(range -> range.split("-", -1))
-                .flatMapToLong(
-                        ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
+        return AskedSeeds.or(fixed);
     }
 
     @ParameterizedTest(name = "seed {0}")

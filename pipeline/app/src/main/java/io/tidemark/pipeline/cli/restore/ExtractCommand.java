@@ -17,6 +17,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.scratch.ExportFile;
 import io.tidemark.pipeline.restore.scratch.TableExport;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -32,10 +33,11 @@ import picocli.CommandLine.Option;
 /** The command {@code extract}: writes tables, as they were at a target, into a file. */
 @Command(
         name = "extract",
-        header = "Gets one table back into a file.",
+        header = "Gets one table back, or undoes one transaction.",
         description =
-                "Gets a table back: restores its database in a scratch directory, and writes the table into a file.",
+                "Gets a table back: restores its database in a scratch directory, and writes the table into a file. With --undo, it writes a script that reverses one transaction instead.",
         footer = {
+            "tidemark extract --undo --before 'delete from shop.orders' --out undo.sql",
             "tidemark extract --table shop.orders --before 'drop table shop.orders' --out orders.sql",
             "tidemark extract --table orders --before 'delete from orders' --data-only --out orders.sql",
             "tidemark extract --table crm.shop.orders --time '10 minutes ago' --format csv --out orders.csv"
@@ -44,9 +46,8 @@ public final class ExtractCommand implements Verb {
     @Option(
             names = "--table",
             paramLabel = "NAME",
-            required = true,
             description =
-                    "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it.")
+                    "The table, as in SQL: shop.orders, or with its database crm.shop.orders; may be repeated. Partitions come with it. With --undo: only these tables.")
     List<String> tables = List.of();
 
     @Option(names = "--out", paramLabel = "FILE", required = true, description = "The new file. It gets mode 0600.")
@@ -59,6 +60,9 @@ public final class ExtractCommand implements Verb {
                     "The table's database. Default: the database that --before has found; without that, all are restored and searched.")
     @Nullable
     String database;
+
+    @Mixin
+    UndoOptions undoing = new UndoOptions();
 
     @Option(names = "--data-only", description = "Only the rows, for a table that still exists.")
     boolean dataOnly;
@@ -112,12 +116,24 @@ public final class ExtractCommand implements Verb {
             throw new UsageError("--out must be a file: its rows are counted before anybody may load them");
         }
         Path here = context.workingDirectory();
-        TableExport export = new TableExport(
-                names,
-                format(),
+        ExportFile file = new ExportFile(
                 OptionText.path("--out", here, out),
-                allowPlaintext ? TableExport.Plaintext.ALLOWED : TableExport.Plaintext.REFUSED);
-        export.requireWritable();
+                allowPlaintext ? ExportFile.Plaintext.ALLOWED : ExportFile.Plaintext.REFUSED);
+        if (undoing.isAsked()) {
+            if (format() != TableExport.Format.SQL || pgDump != null) {
+                throw new UsageError(
+                        "--undo writes a script of its own, so --data-only, CSV and --pg-dump have no meaning with it");
+            }
+            undoing.run(context, asked, named, names, file);
+            return ExitCode.DONE;
+        }
+        if (names.isEmpty()) {
+            throw new UsageError(
+                    "Missing required option: '--table=NAME'",
+                    "name the table, or add --undo to reverse a whole transaction");
+        }
+        TableExport export = new TableExport(names, format(), file);
+        file.requireWritable();
         RehearsalRules rules = asked.rules(context, null);
         try (RestoreOperation operation = asked.operation(context)) {
             ScratchOptions.Aim aim = asked.aim(context, operation, named);
@@ -125,6 +141,7 @@ public final class ExtractCommand implements Verb {
                     .run(
                             inDatabase(aim, context.console()),
                             export,
+                            aim.point(),
                             pgDump == null ? null : OptionText.path("--pg-dump", here, pgDump));
             if (asked.json) {
                 context.console()
@@ -133,6 +150,15 @@ public final class ExtractCommand implements Verb {
                                 done, aim.point() == null ? null : new TurningPointText(aim.point()).report())));
             } else {
                 print(done.exported(), context.console().report(Weight.GOOD));
+                if (!done.otherTables().isEmpty()) {
+                    context.console()
+                            .report(Weight.NEEDS_A_PERSON)
+                            .println(
+                                    Printable.of(
+                                            "note        the same transaction has also changed "
+                                                    + String.join(", ", done.otherTables())
+                                                    + "; the file does not have these. extract --undo reverses a whole DELETE or UPDATE"));
+                }
             }
         }
         return ExitCode.DONE;
@@ -148,14 +174,15 @@ public final class ExtractCommand implements Verb {
     }
 
     /** Returns the request for the database that the user has named, or else for the one in which the statement ran. */
-    private static RestoreRequest inDatabase(ScratchOptions.Aim aim, Console console) {
+    static RestoreRequest inDatabase(ScratchOptions.Aim aim, Console console) {
         RestoreRequest request = aim.request();
         String found = aim.point() == null ? null : aim.point().removed().databaseName();
         if (request.goal().databases().isEmpty()) {
             if (found != null) {
                 return request.with(List.of(found), request.destination().keys());
             }
-            console.remark("all databases are restored, to look for the table; --database NAME restores only one");
+            console.remark(
+                    "all databases are restored, because the right one is not known yet; --database NAME restores only one");
         } else if (found != null && !request.goal().databases().contains(found)) {
             // The same name in another database may have met the same fate later. Then this moment would be too late.
             throw new RefusedForSafety(

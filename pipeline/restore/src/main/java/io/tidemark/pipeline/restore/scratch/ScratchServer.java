@@ -2,9 +2,11 @@ package io.tidemark.pipeline.restore.scratch;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
+import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static java.util.Objects.requireNonNull;
 
+import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
@@ -22,10 +24,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A server in a {@link ScratchPlace} that has reached its target. It trusts every session, because only the owner of the place can
@@ -39,6 +45,14 @@ public final class ScratchServer {
     /** These win over the settings of databases and roles. No trigger fires, and no damaged page is passed over. */
     private static final String SESSION =
             "-c default_transaction_read_only=on -c session_replication_role=replica -c zero_damaged_pages=off -c ignore_checksum_failure=off -c standard_conforming_strings=on -c row_security=off";
+
+    private static final List<String> OF_READER = List.of(
+            "default_transaction_read_only=on",
+            "session_replication_role=replica",
+            "zero_damaged_pages=off",
+            "ignore_checksum_failure=off",
+            "row_security=off",
+            "event_triggers=off");
 
     private static final String SUPERUSERS =
             "SELECT rolname FROM pg_catalog.pg_roles WHERE rolsuper AND rolcanlogin ORDER BY oid LIMIT 1";
@@ -109,13 +123,60 @@ public final class ScratchServer {
     }
 
     /** Runs steps in a new session of the superuser, whose transactions are read-only. */
-    <T> T in(String database, Function<PostgresConnection, T> steps) {
+    public <T> T in(String database, Function<PostgresConnection, T> steps) {
         return in(database, SessionMode.SQL, ownOptions(), steps);
     }
 
     /** Does the same for SQL of the user, with the search path, the role and the other settings of the database. */
     <T> T asSetIn(String database, Function<PostgresConnection, T> steps) {
         return in(database, SessionMode.USER_SQL, SESSION, steps);
+    }
+
+    /**
+     * Runs steps in a session of a new role, which may read all tables and nothing else. To plan a SELECT, PostgreSQL runs functions
+     * from the table's indexes and constraints. They are the owner's code, and must not run as a superuser. Call it once for a server.
+     *
+     * @param settings as {@code name=value}
+     */
+    public void asReaderIn(String database, List<String> settings, Consumer<PostgresConnection> steps) {
+        String reader = "tidemark_reader_" + Integer.toHexString(place.root().hashCode());
+        var unused = in(database, session -> {
+            awaitDone(session.query("SET default_transaction_read_only = off"));
+            // A prepared transaction keeps its locks, and its rows are not visible in any case.
+            for (QueryResult.Row row :
+                    awaitList(session.rows("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()"))) {
+                awaitDone(session.query("ROLLBACK PREPARED " + literal(value(row, 0))));
+            }
+            // Only a superuser may choose some of these settings. Those of a role win over those of the database.
+            return await(session.query("CREATE ROLE " + reader
+                    + " LOGIN BYPASSRLS IN ROLE pg_read_all_data; GRANT CONNECT ON DATABASE "
+                    + SourceTable.quoted(database) + " TO " + reader + "; ALTER DATABASE "
+                    + SourceTable.quoted(database) + " RESET ALL; ALTER DATABASE "
+                    + SourceTable.quoted(database) + " CONNECTION LIMIT -1"
+                    + Stream.concat(
+                                    settings.stream(),
+                                    OF_READER.stream()
+                                            .filter(setting -> major() >= 17 || !setting.startsWith("event_triggers")))
+                            .map(setting ->
+                                    "; ALTER ROLE " + reader + " SET " + setting.replaceFirst("=(.*)", " = '$1'"))
+                            .collect(Collectors.joining())));
+        });
+        var unusedToo = new ScratchServer(place, plan, client, reader).in(database, SessionMode.SQL, "", session -> {
+            steps.accept(session);
+            return session;
+        });
+    }
+
+    /** Returns the names of a table and its partitions, as far as they have rows of their own. Fails if there is no such table. */
+    public List<String> storedTables(String database, WantedName name) {
+        SourceTable table = SourceTable.find(this, List.of(database), name);
+        table.requireStored();
+        return table.stored();
+    }
+
+    /** Returns the databases that the user has named. */
+    public List<String> wantedDatabases() {
+        return plan.request().goal().databases();
     }
 
     private String ownOptions() {
@@ -151,6 +212,11 @@ public final class ScratchServer {
 
     /** Returns the databases that came back with their data and accept connections. */
     List<String> databases() {
+        return List.copyOf(databasesByOid().values());
+    }
+
+    /** Returns the same by their OIDs, in the order of their names. */
+    public Map<Long, String> databasesByOid() {
         String all =
                 "SELECT oid, datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY datname";
         Function<PostgresConnection, List<QueryResult.Row>> reading = session -> awaitList(session.rows(all));
@@ -162,17 +228,20 @@ public final class ScratchServer {
         }
         return rows.stream()
                 .filter(row -> !plan.databases().leftOut().containsKey(Long.valueOf(value(row, 0))))
-                .map(row -> value(row, 1))
-                .toList();
+                .collect(Collectors.toMap(
+                        row -> Long.valueOf(value(row, 0)),
+                        row -> value(row, 1),
+                        (one, same) -> one,
+                        LinkedHashMap::new));
     }
 
     /** Returns a column that cannot be NULL. */
-    static String value(QueryResult.Row row, int column) {
+    public static String value(QueryResult.Row row, int column) {
         return requireNonNull(row.text(column));
     }
 
     /** Returns a text as a constant of SQL. */
-    static String literal(String text) {
+    public static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";
     }
 

@@ -6,21 +6,15 @@ import static io.tidemark.pipeline.control.Await.awaitDone;
 import io.tidemark.pipeline.catalog.names.WantedName;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
-import io.tidemark.pipeline.failure.RefusedForSafety;
-import io.tidemark.pipeline.failure.StoreFailed;
-import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,9 +31,8 @@ import reactor.core.publisher.Mono;
  * <p>Tables are read with COPY, never with SELECT: the planner runs functions from a table's indexes and constraints, which are the
  * owner's code.
  *
- * @param out the file, absolute
  */
-public record TableExport(List<WantedName> tables, Format format, Path out, Plaintext plaintext) {
+public record TableExport(List<WantedName> tables, Format format, ExportFile file) {
     /** Without these settings, the database that loads a file could read some values differently. */
     public static final String FOR_LOADING = "SET array_nulls = on; SET xmloption = content;";
 
@@ -55,12 +48,6 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
         CSV
     }
 
-    /** Whether rows of a cluster that pg_tde encrypts may be written. */
-    public enum Plaintext {
-        ALLOWED,
-        REFUSED
-    }
-
     /** @param tables with their partitions and the tables that inherit from them */
     public record Exported(Path file, Format format, String database, List<String> tables, long rows, long bytes) {}
 
@@ -70,27 +57,6 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
             throw new UsageError(
                     "a CSV file has the rows of one table, not of " + tables.size(),
                     "run the command for each, or use --format sql");
-        }
-    }
-
-    /** Fails if the file exists, or cannot be made. */
-    public void requireWritable() {
-        if (Files.exists(out, LinkOption.NOFOLLOW_LINKS)) {
-            throw new RefusedForSafety(
-                    "'" + out + "' exists, and is not overwritten", "name another file, or remove this one");
-        }
-        Path directory = out.resolveSibling(".").normalize();
-        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-            throw new UsageError("--out: '" + directory + "' is not a directory that this user can write to");
-        }
-    }
-
-    /** Fails unless the user allows rows of an encrypted cluster in the file. */
-    public void requirePlaintextAllowed() {
-        if (plaintext == Plaintext.REFUSED) {
-            throw new RefusedForSafety(
-                    "pg_tde encrypts this cluster, and '" + out + "' would have its rows unencrypted",
-                    "add --allow-plaintext-file, and choose a place that is safe for them");
         }
     }
 
@@ -107,7 +73,7 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
                 .toList();
         all.forEach(SourceTable::requireStored);
         if (all.stream().anyMatch(SourceTable::isEncrypted)) {
-            requirePlaintextAllowed();
+            file.requirePlaintextAllowed();
         }
         List<String> names = all.stream()
                 .flatMap(table -> table.members().stream())
@@ -115,11 +81,8 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
                 .distinct()
                 .toList();
         long rows = server.in(first.database(), session -> count(session, all));
-        Path partial = out.resolveSibling("." + server.place().root().getFileName() + ".partial");
         try {
-            server.place().alsoRemove(partial);
-            Files.createFile(
-                    partial, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Path partial = file.begin(server.place());
             if (pgDump == null) {
                 copy(server, first, partial);
             } else {
@@ -138,10 +101,9 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
                                 + " were written; no file was made",
                         "pg_dump leaves out the rows of tables that belong to an extension: use --format csv");
             }
-            publish(partial);
-            return new Exported(out, format, first.database(), names, rows, Files.size(out));
+            return new Exported(file.path(), format, first.database(), names, rows, file.publish(partial));
         } catch (IOException e) {
-            throw new StoreFailed("cannot write '" + out + "': " + SystemWords.of(e), e);
+            throw file.notWritten(e);
         }
     }
 
@@ -161,11 +123,11 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
     }
 
     /** The server writes the file itself: it runs as the same user. */
-    private static void copy(ScratchServer server, SourceTable table, Path file) {
+    private static void copy(ScratchServer server, SourceTable table, Path partial) {
         String header =
                 table.columns().stream().map(column -> "NULL AS " + column).collect(Collectors.joining(", "));
         String columns = table.columns().isEmpty() ? "" : " (" + String.join(", ", table.columns()) + ")";
-        String to = " TO PROGRAM " + ScratchServer.literal("command -p cat >>" + ShellWord.of(file))
+        String to = " TO PROGRAM " + ScratchServer.literal("command -p cat >>" + ShellWord.of(partial))
                 + " (FORMAT csv, ENCODING 'UTF8'";
         String statements = "COPY (SELECT " + header + " WHERE false)" + to + ", HEADER)"
                 + table.stored().stream()
@@ -185,12 +147,12 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
         return command;
     }
 
-    private static void dump(ScratchServer server, String database, List<String> command, Path file)
+    private static void dump(ScratchServer server, String database, List<String> command, Path partial)
             throws IOException {
         Path errors = server.place().root().resolve("pg_dump.log");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(server.place().root().toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(partial.toFile()))
                 .redirectError(errors.toFile());
         // PGHOSTADDR or PGSERVICE would lead to another server.
         builder.environment().keySet().removeIf(name -> name.startsWith("PG"));
@@ -214,16 +176,6 @@ public record TableExport(List<WantedName> tables, Format format, Path out, Plai
                                 .toList(),
                         null);
             }
-        }
-    }
-
-    private void publish(Path partial) throws IOException {
-        try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-            file.force(/* metaData= */ true);
-        }
-        Files.move(partial, out);
-        try (FileChannel directory = FileChannel.open(out.resolveSibling("."), StandardOpenOption.READ)) {
-            directory.force(/* metaData= */ true);
         }
     }
 }

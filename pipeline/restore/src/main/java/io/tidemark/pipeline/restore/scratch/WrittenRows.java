@@ -55,8 +55,14 @@ final class WrittenRows {
         /** The rows since the last COPY; -1 outside of one. */
         private long open = -1;
 
+        /** The quote in which the SQL is, or '-' in a comment; 0 in neither. A name or a text in quotes may have line feeds. */
+        private byte within;
+
         void take(byte next) {
-            if (next != '\n') {
+            if (open < 0) {
+                follow(next);
+            }
+            if (next != '\n' || within != 0) {
                 if (length < head.length) {
                     head[(int) length] = next;
                 }
@@ -72,6 +78,14 @@ final class WrittenRows {
                 open++;
             }
             length = 0;
+        }
+
+        private void follow(byte next) {
+            if (within != 0) {
+                within = next == (within == '-' ? '\n' : within) ? 0 : within;
+            } else if (next == '"' || next == '\'' || (next == '-' && length == 1 && head[0] == '-')) {
+                within = next;
+            }
         }
 
         private boolean endsWith(byte[] end) {

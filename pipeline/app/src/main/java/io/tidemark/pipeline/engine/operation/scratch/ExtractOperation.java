@@ -5,41 +5,55 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
-import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.pipeline.inspect.before.TurningPoint;
 import io.tidemark.pipeline.json.Json;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.scratch.ScratchServer;
 import io.tidemark.pipeline.restore.scratch.TableExport;
-import io.tidemark.pipeline.restore.tde.LackingKeys;
+import io.tidemark.pipeline.restore.undo.LoggedTransaction;
+import io.tidemark.sinks.StoreException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Takes tables out of a scratch copy of one database. */
 public record ExtractOperation(
         CommandContext context, RestoreOperation restore, RehearsalRules rules, Audience audience) {
-    /** What was written, and from which state of the cluster. */
+    /**
+     * What was written, and from which state of the cluster.
+     *
+     * @param otherTables further tables that the transaction of {@code --before} has changed
+     */
     public record Extracted(
-            @Json.Inline TableExport.Exported exported, String repository, BackupLabel backup, Lsn end) {}
+            @Json.Inline TableExport.Exported exported,
+            String repository,
+            BackupLabel backup,
+            Lsn end,
+            List<String> otherTables) {}
 
     /**
      * @param request names the database of the tables, or none if it is not known
+     * @param point what {@code --before} has found; null for other targets
      * @param pgDump the program that the user has named; null to search
      */
-    public Extracted run(RestoreRequest request, TableExport export, @Nullable Path pgDump) {
-        export.requireWritable();
+    public Extracted run(
+            RestoreRequest request, TableExport export, @Nullable TurningPoint point, @Nullable Path pgDump) {
+        export.file().requireWritable();
         try (ScratchCopy copy = new ScratchCopy(context, restore, rules, audience)) {
-            RestorePlan plan = plan(copy, request);
+            RestorePlan plan = copy.planForRows(request);
             if (plan.keys() != null) {
-                export.requirePlaintextAllowed();
+                export.file().requirePlaintextAllowed();
             }
             Path server = copy.requirePossible(plan);
             Path dump = export.format() == TableExport.Format.CSV
                     ? null
                     : copy.programs().dump(plan.draft().backup().cluster().postgres(), pgDump);
             ScratchCopy.Running running = copy.recover(plan, server, anew -> {});
+            ScratchServer opened = copy.logIn(running);
             TableExport.Exported exported = export.run(
-                    copy.logIn(running),
+                    opened,
                     request.goal().databases().isEmpty()
                             ? null
                             : request.goal().databases().get(0),
@@ -48,35 +62,28 @@ public record ExtractOperation(
                     exported,
                     running.plan().source().name(),
                     running.plan().backup(),
-                    running.recovered().end());
+                    running.recovered().end(),
+                    point == null ? List.of() : otherTables(running.plan(), opened, point, exported));
         }
     }
 
-    /** The rows do not depend on pg_tde's keys. If the scratch server would lack one, it gets keys of its own. */
-    private RestorePlan plan(ScratchCopy copy, RestoreRequest request) {
-        if (request.destination().keys().principalKey() != null) {
-            return copy.plan(request);
+    /** The file is written already, so a failure here is only a remark. */
+    private List<String> otherTables(
+            RestorePlan plan, ScratchServer server, TurningPoint point, TableExport.Exported exported) {
+        if (point.removed().isDatabase()) {
+            return List.of();
         }
-        RestorePlan plan;
         try {
-            plan = copy.plan(request);
-        } catch (KeysFailed why) {
-            try {
-                return withoutOrigins(copy, request, String.valueOf(why.getMessage()));
-            } catch (UsageError withoutPgTde) {
-                why.addSuppressed(withoutPgTde);
-                throw why;
+            LoggedTransaction transaction =
+                    LoggedTransaction.find(plan, point.removed().xid(), point.position());
+            if (!transaction.isComplete()) {
+                audience.remark(
+                        "the transaction may have begun before the backup; the tables that it changed until then are not known");
             }
+            return transaction.tables(server, exported.database(), exported.tables());
+        } catch (TidemarkException | StoreException unknown) {
+            audience.remark("it is not known which other tables the transaction has changed: " + unknown.getMessage());
+            return List.of();
         }
-        LackingKeys lacking = plan.keys() == null ? null : plan.keys().found().lacking();
-        return lacking == null ? plan : withoutOrigins(copy, request, lacking.what());
-    }
-
-    private RestorePlan withoutOrigins(ScratchCopy copy, RestoreRequest request, String why) {
-        RestorePlan plan = copy.plan(
-                copy.underThrowAwayKey(request.with(request.destination().keys().withNewInternalKeys())));
-        audience.remark(why
-                + "; the scratch server gets a throw-away principal key, which stays in memory, and new internal keys");
-        return plan;
     }
 }

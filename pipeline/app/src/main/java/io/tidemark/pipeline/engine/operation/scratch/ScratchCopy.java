@@ -3,6 +3,8 @@ package io.tidemark.pipeline.engine.operation.scratch;
 import io.tidemark.pipeline.config.RehearsalRules;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.TemporaryDirectory;
 import io.tidemark.pipeline.postgres.conninfo.Conninfo;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
@@ -16,6 +18,7 @@ import io.tidemark.pipeline.restore.start.Recovered;
 import io.tidemark.pipeline.restore.start.RecoveryWatch;
 import io.tidemark.pipeline.restore.start.ServerProcess;
 import io.tidemark.pipeline.restore.start.ServerPrograms;
+import io.tidemark.pipeline.restore.tde.LackingKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,8 +80,36 @@ final class ScratchCopy implements AutoCloseable {
         return plan;
     }
 
+    /** Plans the same for taking rows out, which do not depend on pg_tde's keys. If the scratch server would lack one, it gets keys of its own. */
+    RestorePlan planForRows(RestoreRequest request) {
+        if (request.destination().keys().principalKey() != null) {
+            return plan(request);
+        }
+        RestorePlan plan;
+        try {
+            plan = plan(request);
+        } catch (KeysFailed why) {
+            try {
+                return withoutOrigins(request, String.valueOf(why.getMessage()));
+            } catch (UsageError withoutPgTde) {
+                why.addSuppressed(withoutPgTde);
+                throw why;
+            }
+        }
+        LackingKeys lacking = plan.keys() == null ? null : plan.keys().found().lacking();
+        return lacking == null ? plan : withoutOrigins(request, lacking.what());
+    }
+
+    private RestorePlan withoutOrigins(RestoreRequest request, String why) {
+        RestorePlan plan =
+                plan(underThrowAwayKey(request.with(request.destination().keys().withNewInternalKeys())));
+        audience.remark(why
+                + "; the scratch server gets a throw-away principal key, which stays in memory, and new internal keys");
+        return plan;
+    }
+
     /** Returns the same request with a principal key that is forgotten with this copy. */
-    RestoreRequest underThrowAwayKey(RestoreRequest request) {
+    private RestoreRequest underThrowAwayKey(RestoreRequest request) {
         return request.with(request.destination().keys().withPrincipalKey(place.throwAwayKey(context.random())));
     }
 

@@ -1,0 +1,83 @@
+package io.tidemark.it.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.PostgresClients;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** A server with a backup, on which tests make mistakes, and undo them with {@code extract --undo} and psql. */
+final class UndoBench implements AutoCloseable {
+    final Cluster cluster;
+    final PostgresServer server;
+    final Path files;
+    final Path pgDump;
+
+    private final TestEnvironment environment;
+    private final Path psql;
+    private final Path scratch;
+
+    UndoBench(TestEnvironment environment, Cluster cluster) throws SQLException {
+        this.environment = environment;
+        this.cluster = cluster;
+        psql = PostgresClients.programs(environment.scratch()).resolve("psql");
+        pgDump = psql.resolveSibling("pg_dump");
+        scratch = cluster.newDirectory("s");
+        files = cluster.newDirectory("files");
+        cluster.initRepositories();
+        server = cluster.newServer(Map.of("fsync", "off", "max_prepared_transactions", "2"), "--wal-segsize=1");
+        server.start();
+        cluster.backup(server);
+    }
+
+    /** Commits the statements, and returns the ID of their transaction. */
+    static String commit(Connection session, String statements) throws SQLException {
+        Cluster.execute(session, "BEGIN; " + statements);
+        String xid = Cluster.text(session, "SELECT pg_current_xact_id()");
+        Cluster.execute(session, "COMMIT");
+        return xid;
+    }
+
+    Programs.Outcome extract(int exit, String... options) throws SQLException {
+        try (Connection session = server.connect()) {
+            Cluster.archiveEverything(session);
+        }
+        List<String> words = new ArrayList<>(List.of("--scratch", scratch.toString(), "--allow-plaintext-file"));
+        words.addAll(List.of(options));
+        Programs.Outcome outcome = cluster.product().in(files).run("extract", words.toArray(String[]::new));
+        assertThat(outcome.exit()).as(outcome.said()).isEqualTo(exit);
+        assertThat(scratch).isEmptyDirectory();
+        return outcome;
+    }
+
+    Programs.Outcome psql(String file, String... options) {
+        List<String> words = new ArrayList<>(
+                List.of(psql.toString(), "-X", "-d", cluster.connection(server) + " dbname=postgres", "-f", file));
+        words.addAll(List.of(options));
+        return environment.programs().run(words, files, Duration.ofMinutes(10));
+    }
+
+    Programs.Outcome undo(String file, String... options) {
+        Programs.Outcome outcome = psql(file, options);
+        assertThat(outcome.exit()).as(outcome.said()).isZero();
+        return outcome;
+    }
+
+    static List<String> rows(Connection session, String table) throws SQLException {
+        return Cluster.texts(session, "SELECT t::text FROM " + table + " t ORDER BY 1");
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

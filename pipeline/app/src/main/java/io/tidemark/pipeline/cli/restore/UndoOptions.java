@@ -1,0 +1,122 @@
+package io.tidemark.pipeline.cli.restore;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.cli.text.Amounts;
+import io.tidemark.pipeline.config.RehearsalRules;
+import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Console.Weight;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.engine.operation.RestoreOperation;
+import io.tidemark.pipeline.engine.operation.scratch.UndoOperation;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.inspect.before.TurningPoint;
+import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.json.Json;
+import io.tidemark.pipeline.restore.request.RecoveryGoal;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
+import io.tidemark.pipeline.restore.request.RestoreRequest;
+import io.tidemark.pipeline.restore.scratch.ExportFile;
+import io.tidemark.pipeline.restore.undo.Undo;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code extract --undo}, and what it prints. */
+final class UndoOptions {
+    @Option(
+            names = "--undo",
+            description =
+                    "Write a script for psql that reverses the transaction of --before or --xid, and keeps all later work.")
+    boolean undo;
+
+    @Option(
+            names = "--skip-conflicts",
+            description =
+                    "With --undo: the script leaves out rows that later work has touched. Otherwise it changes nothing then.")
+    boolean skipConflicts;
+
+    /** What {@code --json} prints. */
+    record Result(
+            @Json.Inline UndoOperation.Undone undone,
+            @Json.IfPresent TurningPointText.@Nullable Report before) {}
+
+    boolean isAsked() {
+        if (skipConflicts && !undo) {
+            throw new UsageError("--skip-conflicts has no meaning without --undo");
+        }
+        return undo;
+    }
+
+    void run(
+            CommandContext context,
+            ScratchOptions asked,
+            List<String> databases,
+            List<WantedName> tables,
+            ExportFile file) {
+        requireTransaction(asked.target);
+        file.requireWritable();
+        RehearsalRules rules = asked.rules(context, null);
+        try (RestoreOperation operation = asked.operation(context)) {
+            ScratchOptions.Aim aim = asked.aim(context, operation, databases);
+            RestoreRequest request = ExtractCommand.inDatabase(aim, context.console());
+            TurningPoint point = aim.point();
+            UndoOperation.Undone done = new UndoOperation(context, operation, rules, asked.audience(context))
+                    .run(
+                            request.with(request.goal().withInclusion(RecoveryGoal.Inclusion.EXCLUSIVE)),
+                            request.goal().target() instanceof RecoveryTarget.Transaction named
+                                    ? named.xid()
+                                    : requireNonNull(point).removed().xid(),
+                            new Undo.Request(
+                                    tables, skipConflicts ? Undo.Conflicts.SKIP : Undo.Conflicts.REFUSE, file));
+            if (asked.json) {
+                context.console()
+                        .out()
+                        .println(
+                                Json.of(new Result(done, point == null ? null : new TurningPointText(point).report())));
+            } else {
+                lines(done.written())
+                        .forEach(line -> context.console().report(Weight.GOOD).println(Printable.of(line)));
+            }
+        }
+    }
+
+    private static void requireTransaction(TargetOptions target) {
+        if (target.before == null && target.xid == null) {
+            throw new UsageError(
+                    "--undo needs one transaction",
+                    "add --before 'delete from TABLE', --before 'update TABLE', or --xid N");
+        }
+        if (target.before != null && UndoneStatement.parse(target.before).rows().isEmpty()) {
+            throw new RefusedForSafety(
+                    "--undo reverses changes of rows, and cannot reverse a DROP or a TRUNCATE",
+                    "leave --undo out, and add --table NAME: the file then has the whole table as it was before");
+        }
+    }
+
+    private List<String> lines(Undo.Written done) {
+        String file = ShellWord.of(done.file());
+        List<String> lines = new ArrayList<>();
+        lines.add("undo        transaction " + done.xid() + " in database " + done.database() + ", "
+                + Amounts.size(done.bytes()) + " in " + file);
+        for (Undo.Table table : done.tables()) {
+            lines.add("            " + table.table() + ": " + table.deleted() + " deleted rows to insert, "
+                    + table.updated() + " updated rows to set back, " + table.inserted() + " inserted rows to delete");
+        }
+        lines.add(
+                "privilege   a superuser; or the owner of these tables, after GRANT SET ON PARAMETER session_replication_role"
+                        + (done.isEncrypted() ? ", temp_file_limit" : "")
+                        + ". The script keeps triggers from firing, and checks foreign keys itself");
+        lines.add(
+                "conflicts   "
+                        + (skipConflicts
+                                ? "rows that later work has touched are named and left out"
+                                : "if later work has touched these rows, the script names them and changes nothing; psql -v skip_conflicts=on leaves them out"));
+        lines.add("next        psql -X -d " + ShellWord.of(done.database()) + " -f " + file);
+        return lines;
+    }
+}

@@ -1,0 +1,220 @@
+package io.tidemark.pipeline.restore.undo;
+
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.pipeline.catalog.names.WantedName;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.restore.scratch.ExportFile;
+import io.tidemark.pipeline.restore.scratch.ScratchPlace;
+import io.tidemark.pipeline.restore.scratch.ScratchServer;
+import io.tidemark.pipeline.restore.undo.LoggedTransaction.Pages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the script that reverses one transaction. It reads a scratch server just after the commit, and then one just before it. They
+ * need not run at the same time. One use. Blocks.
+ */
+public final class Undo implements AutoCloseable {
+    /**
+     * The rows must come in the order of their places. No query here needs a temporary file, and none may write one, because pg_tde does
+     * not encrypt these.
+     */
+    private static final List<String> READING = List.of(
+            "synchronize_seqscans=off",
+            "max_parallel_workers_per_gather=0",
+            "enable_indexscan=off",
+            "enable_indexonlyscan=off",
+            "enable_bitmapscan=off",
+            "temp_file_limit=0");
+
+    private final LoggedTransaction transaction;
+    private final Request request;
+    private final ScratchPlace place;
+    private final SecureRandom random;
+    private final List<RowVersions> versions = new ArrayList<>();
+    private @Nullable UndoScript script;
+    private @Nullable Path partial;
+    private String database = "";
+
+    /** What the script does about rows that later work has touched, unless its user says otherwise. */
+    public enum Conflicts {
+        REFUSE,
+        SKIP
+    }
+
+    /** @param tables only these are covered, with their partitions; empty for all */
+    public record Request(List<WantedName> tables, Conflicts conflicts, ExportFile file) {
+        public Request {
+            tables = List.copyOf(tables);
+        }
+    }
+
+    /** What the transaction has done to one table. If it has changed the key of a row, that counts as deleted and inserted. */
+    public record Table(String table, long deleted, long updated, long inserted) {}
+
+    /** @param isEncrypted whether the script also sets {@code temp_file_limit} */
+    public record Written(
+            Path file, String database, long xid, Lsn commit, List<Table> tables, long bytes, boolean isEncrypted) {}
+
+    /** @param place lives as long as this object */
+    public Undo(LoggedTransaction transaction, Request request, ScratchPlace place, SecureRandom random) {
+        this.transaction = transaction;
+        this.request = request;
+        this.place = place;
+        this.random = random;
+    }
+
+    static RefusedForSafety refused(String why) {
+        return new RefusedForSafety(
+                "the transaction cannot be undone for certain: " + why,
+                "--table NAME limits the script to other tables. Without --undo, extract writes a whole table as it was before the transaction");
+    }
+
+    /** Reads the server that has replayed the commit, and nothing after it. */
+    public void readAfter(ScratchServer server) {
+        database = database(server);
+        List<UndoTable> tables = server.in(database, session -> tables(server, session));
+        try {
+            partial = request.file().begin(place);
+            UndoScript opened =
+                    new UndoScript(partial, transaction.xid(), request.conflicts(), isEncrypted(tables), random);
+            script = opened;
+            tables.forEach(table -> versions.add(new RowVersions(table, transaction, opened, place.root())));
+            read(server, session -> versions.forEach(table -> table.readAfter(session)));
+        } catch (IOException | UncheckedIOException e) {
+            throw request.file().notWritten(e);
+        }
+    }
+
+    /** Reads the server that has stopped before the commit, and publishes the script. */
+    public Written readBefore(ScratchServer server) {
+        try {
+            requireSameDefinitions(server);
+            read(server, session -> versions.forEach(table -> table.readBefore(session)));
+            List<RowVersions> changed =
+                    versions.stream().filter(RowVersions::hasChanged).toList();
+            requireOnlyRows(changed);
+            List<Table> counted = changed.stream().map(RowVersions::counted).toList();
+            requireNonNull(script).finish();
+            return new Written(
+                    request.file().path(),
+                    database,
+                    transaction.xid(),
+                    transaction.commit(),
+                    counted,
+                    request.file().publish(requireNonNull(partial)),
+                    isEncrypted(versions.stream().map(RowVersions::table).toList()));
+        } catch (IOException | UncheckedIOException e) {
+            throw request.file().notWritten(e);
+        }
+    }
+
+    private static boolean isEncrypted(List<UndoTable> tables) {
+        return tables.stream().anyMatch(UndoTable::isEncrypted);
+    }
+
+    private void read(ScratchServer server, Consumer<PostgresConnection> steps) {
+        server.asReaderIn(database, READING, session -> {
+            awaitDone(session.query("BEGIN; " + UndoScript.SETTINGS));
+            steps.accept(session);
+        });
+    }
+
+    private String database(ScratchServer server) {
+        Map<Long, String> all = server.databasesByOid();
+        Long oid = transaction.database().orElse(null);
+        if (oid != null && all.containsKey(oid)) {
+            return all.get(oid);
+        }
+        if (oid != null) {
+            throw new UsageError(
+                    "transaction " + transaction.xid() + " ran in another database, with OID " + oid,
+                    "leave --database out");
+        }
+        List<String> named = server.wantedDatabases();
+        if (transaction.isComplete()) {
+            throw new RefusedForSafety(
+                    "transaction " + transaction.xid() + " has changed no rows of a database that the WAL records");
+        }
+        if (named.size() != 1) {
+            throw new UsageError(
+                    "transaction " + transaction.xid() + " began before the backup, so its database is not known",
+                    "name it: --database NAME");
+        }
+        return named.get(0);
+    }
+
+    /** A table that the user has named is looked at in any case, to see whether it was truncated or altered. */
+    private List<UndoTable> tables(ScratchServer server, PostgresConnection session) {
+        String logged = transaction.isComplete()
+                ? LoggedTransaction.relationsOf(transaction.pages())
+                : "SELECT oid, " + Pages.ALL.first() + " AS first, " + Pages.ALL.last() + " AS last FROM pg_class";
+        String relations = request.tables().isEmpty()
+                ? logged
+                : "SELECT oid, coalesce(first, 0) AS first, coalesce(last, 0) AS last FROM (SELECT DISTINCT unnest(ARRAY["
+                        + request.tables().stream()
+                                .flatMap(name -> server.storedTables(database, name).stream())
+                                .map(ScratchServer::literal)
+                                .collect(Collectors.joining(", "))
+                        + "]::regclass[])::oid AS oid) named LEFT JOIN (" + logged + ") logged USING (oid)";
+        return UndoTable.read(session, relations).stream()
+                .map(table -> table.isOfUser() ? table.withKey(session) : table)
+                .toList();
+    }
+
+    private void requireSameDefinitions(ScratchServer server) {
+        String relations = versions.stream()
+                .map(one -> Long.toString(one.table().oid()))
+                .collect(Collectors.joining(",", "SELECT unnest('{", "}'::oid[]) AS oid, 0 AS first, 0 AS last"));
+        Map<Long, UndoTable> before = server.in(database, session -> UndoTable.read(session, relations)).stream()
+                .collect(Collectors.toMap(UndoTable::oid, table -> table));
+        for (RowVersions one : versions) {
+            UndoTable was = before.get(one.table().oid());
+            if (was == null || !was.hasSameDefinition(one.table())) {
+                throw refused(
+                        "it has created, altered or truncated " + one.table().name());
+            }
+        }
+    }
+
+    private void requireOnlyRows(List<RowVersions> changed) {
+        Map<Boolean, List<String>> names = changed.stream()
+                .map(RowVersions::table)
+                .collect(Collectors.partitioningBy(
+                        UndoTable::isOfUser, Collectors.mapping(UndoTable::name, Collectors.toList())));
+        List<String> ofUser = names.getOrDefault(true, List.of());
+        List<String> others = names.getOrDefault(false, List.of());
+        if (!others.isEmpty()) {
+            throw refused("it has also run DDL or changed large objects, which shows in " + String.join(", ", others)
+                    + (ofUser.isEmpty() ? "" : "; its other rows are in " + String.join(", ", ofUser)));
+        }
+        if (ofUser.isEmpty()) {
+            throw new RefusedForSafety("transaction " + transaction.xid() + " has changed no rows"
+                    + (request.tables().isEmpty() ? "" : " of these tables") + ": there is nothing to undo");
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (script != null) {
+                script.close();
+            }
+        } catch (IOException e) {
+            throw request.file().notWritten(e);
+        }
+    }
+}
