@@ -22,6 +22,7 @@
     <module>sinks</module>
     <module>pipeline</module>
     <module>deploy</module>
+    <module>deploy/class-data</module>
     <module>it/s3proxy</module>
     <module>it</module>
   </modules>

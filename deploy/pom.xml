@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- Only so that it is built first: the client is copied beside its jars, and the class-data archives are made from them. -->
+    <!-- Only so that it is built first: the client is copied beside its jars. -->
     <dependency>
       <groupId>io.tidemark</groupId>
       <artifactId>pipeline</artifactId>
@@ -34,17 +34,6 @@
             </goals>
             <configuration>
               <executable>${project.basedir}/client/build</executable>
-            </configuration>
-          </execution>
-          <execution>
-            <id>class-data</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/bin/tidemark-class-data</executable>
-              <skip>${class-data.skip}</skip>
             </configuration>
           </execution>
         </executions>

@@ -79,11 +79,25 @@ final class SharedInstallation implements AutoCloseable {
     }
 
     private static Path made() throws IOException {
+        awaitTraining();
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-it-shared-");
         Programs programs = Programs.in(scratch, Clock.systemUTC());
         makeClassData(Product.install(
                 built(), scratch, "tidemark", programs, scratch.root().resolve("tidemark.yaml")));
         return scratch.root();
+    }
+
+    /** The build makes its class data beside this module. To wait for its list of classes is quicker than to make another one. */
+    private static void awaitTraining() {
+        String script =
+                ROOT.resolve("deploy/class-data").toAbsolutePath().normalize().toString();
+        ProcessHandle.allProcesses()
+                .filter(process -> process.info()
+                        .commandLine()
+                        .filter(line -> line.contains(script + "/../bin/tidemark-class-data"))
+                        .isPresent())
+                .toList()
+                .forEach(process -> process.onExit().join());
     }
 
     /** Returns the files that the build has made. */

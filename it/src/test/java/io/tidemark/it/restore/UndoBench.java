@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.nio.file.Path;
@@ -27,6 +28,10 @@ final class UndoBench implements AutoCloseable {
     private final Path scratch;
 
     UndoBench(TestEnvironment environment, Cluster cluster) throws SQLException {
+        this(environment, cluster, 1);
+    }
+
+    UndoBench(TestEnvironment environment, Cluster cluster, int segmentMegabytes) throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
         psql = PostgresClients.programs(environment.scratch()).resolve("psql");
@@ -34,7 +39,8 @@ final class UndoBench implements AutoCloseable {
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
         cluster.initRepositories();
-        server = cluster.newServer(Map.of("fsync", "off", "max_prepared_transactions", "2"), "--wal-segsize=1");
+        server = cluster.newServer(
+                Map.of("fsync", "off", "max_prepared_transactions", "2"), "--wal-segsize=" + segmentMegabytes);
         server.start();
         cluster.backup(server);
     }
@@ -48,12 +54,16 @@ final class UndoBench implements AutoCloseable {
     }
 
     Programs.Outcome extract(int exit, String... options) throws SQLException {
+        return extract(cluster.product(), exit, options);
+    }
+
+    Programs.Outcome extract(Product product, int exit, String... options) throws SQLException {
         try (Connection session = server.connect()) {
             Cluster.archiveEverything(session);
         }
         List<String> words = new ArrayList<>(List.of("--scratch", scratch.toString(), "--allow-plaintext-file"));
         words.addAll(List.of(options));
-        Programs.Outcome outcome = cluster.product().in(files).run("extract", words.toArray(String[]::new));
+        Programs.Outcome outcome = product.in(files).run("extract", words.toArray(String[]::new));
         assertThat(outcome.exit()).as(outcome.said()).isEqualTo(exit);
         assertThat(scratch).isEmptyDirectory();
         return outcome;

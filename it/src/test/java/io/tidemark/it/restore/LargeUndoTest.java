@@ -1,0 +1,58 @@
+package io.tidemark.it.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Effort;
+import io.tidemark.it.cluster.TestEnvironment;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The memory of {@code extract --undo} does not grow with the rows. Prints how long each step has taken. */
+@ExtendWith(TestEnvironment.Provided.class)
+final class LargeUndoTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1_000_000, 10_000_000})
+    void tenthOfATable_comesBack_inTheSameSmallHeap(int rows, TestEnvironment environment)
+            throws SQLException, IOException {
+        assumeTrue(Effort.atLeast(2), "runs with -Dtidemark.effort=2 and above");
+        try (UndoBench bench = new UndoBench(environment, Cluster.of(environment), 16);
+                Connection session = bench.server.connect()) {
+            Cluster.execute(
+                    session,
+                    "CREATE TABLE t AS SELECT i AS id, 'row ' || i AS content FROM generate_series(1, " + rows
+                            + ") i; ALTER TABLE t ADD PRIMARY KEY (id)");
+            bench.cluster.backup(bench.server);
+            String xid = UndoBench.commit(session, "DELETE FROM t WHERE id % 10 = 0");
+            Cluster.archiveEverything(session);
+            Clock clock = Clock.systemUTC();
+            Instant begun = clock.instant();
+
+            bench.extract(
+                    bench.cluster.product().with(environment.programs().with(Map.of("TIDEMARK_JAVA_OPTS", "-Xmx96m"))),
+                    0,
+                    "--undo",
+                    "--xid",
+                    xid,
+                    "--out",
+                    "undo.sql");
+            Instant extracted = clock.instant();
+            bench.undo("undo.sql");
+
+            System.out.printf(
+                    "%d of %d rows: extract %s, script %s%n",
+                    rows / 10, rows, Duration.between(begun, extracted), Duration.between(extracted, clock.instant()));
+            assertThat(Cluster.text(session, "SELECT count(*) FROM t WHERE content = 'row ' || id"))
+                    .isEqualTo(Integer.toString(rows));
+        }
+    }
+}
