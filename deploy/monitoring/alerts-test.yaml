@@ -317,8 +317,25 @@ tests:
         values: 9000000x65
       - series: 'tidemark_expiry_timestamp_seconds{instance="quiet",what="token",name="vault"}'
         values: 7200x65
+      - series: 'tidemark_expiry_timestamp_seconds{instance="quiet",what="pg_tde client certificate",name="c/kms"}'
+        values: 600000x65
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="TidemarkCertificateExpires",alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkPgTdeCertificateExpires
+    interval: 1m
+    input_series:
+      - series: 'tidemark_expiry_timestamp_seconds{instance="fires",what="pg_tde client certificate",name="c/kms"}'
+        values: 2505600x65
+      - series: 'tidemark_expiry_timestamp_seconds{instance="quiet",what="pg_tde client certificate",name="c/kms"}'
+        values: 2678400x65
+      - series: 'tidemark_expiry_timestamp_seconds{instance="quiet",what="client certificate",name="kms"}'
+        values: 2505600x65
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkPgTdeCertificateExpires",alertstate="firing"})
         eval_time: 65m
         exp_samples:
           - { labels: '{instance="fires"}', value: 1 }

@@ -290,7 +290,7 @@ groups:
             `tidemark daemon status` has the message, `tidemark check` the advice.
 
       - alert: TidemarkCertificateExpires
-        expr: tidemark_expiry_timestamp_seconds{what!="token"} - time() < 1209600
+        expr: tidemark_expiry_timestamp_seconds{what!="token",what!~"pg_tde .*"} - time() < 1209600
         for: 1h
         labels:
           severity: warning
@@ -300,6 +300,18 @@ groups:
             Afterwards the key server or the repository cannot be used: archiving stops, and no restore gets its keys.
           action: >-
             Renew it in its file. Files that change are read again, nothing has to be restarted.
+
+      - alert: TidemarkPgTdeCertificateExpires
+        expr: tidemark_expiry_timestamp_seconds{what=~"pg_tde .*"} - time() < 2592000
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.what }} of {{ $labels.name }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            A running server has its keys in memory and goes on. After its next restart it may not get them, and then it does not start.
+          action: >-
+            Renew the certificate on each node, or at the key server. `tidemark check` names the file.
 
       # A token that lasts only minutes is fine as long as somebody renews it.
       - alert: TidemarkTokenExpires

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ServerAccess;
 import io.tidemark.pipeline.check.server.TdeProbe;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
@@ -107,6 +108,19 @@ final class PgTdeCheckTest {
         follow(bare);
     }
 
+    @Test
+    void encryptedTable_withPlainWal_getsAdvice_andSoDoesEncryptionThatIsNotEnforced() throws Exception {
+        List<Finding> advice =
+                findings().stream().filter(finding -> finding.advice() != null).toList();
+        assertThat(advice)
+                .extracting(Finding::advice)
+                .containsExactly(Advice.PLAIN_WAL, Advice.ENFORCE_ENCRYPTION, Advice.TEMPORARY_FILES);
+
+        follow(advice.get(1));
+
+        assertThat(findings()).noneMatch(finding -> finding.advice() == Advice.ENFORCE_ENCRYPTION);
+    }
+
     private Finding only(Verdict verdict) {
         List<Finding> found = findings().stream()
                 .filter(finding -> finding.verdict() == verdict)
@@ -145,7 +159,7 @@ final class PgTdeCheckTest {
                 Set.of(),
                 "postgres",
                 ServerState.Recovery.PRIMARY,
-                Map.of("shared_preload_libraries", "pg_tde"),
+                Map.of("shared_preload_libraries", "pg_tde", "pg_tde.wal_encrypt", "off"),
                 Set.of(),
                 null,
                 OptionalLong.empty(),

@@ -98,6 +98,8 @@ final class DroppedDatabaseTest {
         assertThat(keys().code()).as(keys().said()).isZero();
         assertThat(keys().said()).contains("dropped database " + TENANT);
         assertThat(cluster.must("keys", "audit").said()).doesNotContain("NEEDS", "without all internal keys");
+        Path moved = Files.copy(directory.resolve("keyring.per"), directory.resolve("moved.per"));
+        cluster.must("tde", "change-provider", cluster.data.toString(), "ring", "path=" + moved);
     }
 
     /** pg_tde lets the user delete a global provider that only dropped databases name. */

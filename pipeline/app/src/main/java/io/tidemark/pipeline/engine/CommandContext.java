@@ -20,6 +20,7 @@ import io.tidemark.pipeline.host.Installation;
 import io.tidemark.pipeline.keys.ConfiguredKeys;
 import io.tidemark.pipeline.keys.KeyServers;
 import io.tidemark.pipeline.keys.KeysetAccess;
+import io.tidemark.pipeline.keys.ProviderCertificates;
 import io.tidemark.pipeline.keys.RepositoryAccess;
 import io.tidemark.pipeline.keys.TdeProviders;
 import io.tidemark.pipeline.keys.kmip.KmipService;
@@ -27,6 +28,8 @@ import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.tde.SegmentDecryption;
+import io.tidemark.pipeline.tde.TdeCertificates;
+import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.StoreOperation;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -270,6 +274,23 @@ public final class CommandContext {
             });
         }
         return principalKeys(TdeProviders.StandIns.of(cluster.tde().providers()), dataDirectory);
+    }
+
+    /** Emits the certificates of the providers that the cluster's pg_tde uses; nothing if its data directory is not on this host. */
+    public Flux<TdeCertificates.OfProvider> tdeCertificates(ClusterSettings cluster) {
+        Path directory = cluster.dataDirectory();
+        if (directory == null || cluster.tde().state() == TdeSettings.State.OFF) {
+            return Flux.empty();
+        }
+        return Flux.defer(() -> {
+            TdeProviders own =
+                    new TdeProviders(TdeProviders.StandIns.of(Map.of()), keys(), keyServers(), directory, files());
+            return new TdeCertificates(
+                            new TdeDirectory(directory, files()),
+                            new ProviderCertificates(
+                                    own, cluster.tde().providers().keySet(), keyServers(), files()))
+                    .all();
+        });
     }
 
     /** Returns the access to the keyset with which the cluster's objects are sealed. */

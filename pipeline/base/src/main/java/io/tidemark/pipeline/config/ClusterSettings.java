@@ -26,7 +26,8 @@ public record ClusterSettings(
         ScheduleRules schedule,
         RetentionRules retention,
         RehearsalRules rehearsal,
-        ReceiveRules receive) {
+        ReceiveRules receive,
+        CheckRules check) {
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -46,7 +47,8 @@ public record ClusterSettings(
                 ScheduleRules.NONE,
                 RetentionRules.NONE,
                 RehearsalRules.STANDARD,
-                ReceiveRules.STANDARD);
+                ReceiveRules.STANDARD,
+                CheckRules.STANDARD);
     }
 
     /** Uses the defaults for pg_tde, schedule and retention. */

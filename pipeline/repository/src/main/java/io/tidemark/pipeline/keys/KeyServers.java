@@ -11,6 +11,7 @@ import io.tidemark.pipeline.keys.kmip.KmipKeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultPlace;
+import io.tidemark.pipeline.keys.vault.VaultReport;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -95,6 +97,11 @@ public final class KeyServers implements AutoCloseable {
     synchronized KeyProvider ofPgTde(KeyProviderSettings settings, KeyCacheSettings cache) {
         return ofPgTde.computeIfAbsent(
                 settings, unknown -> cached(settings, cache).provider());
+    }
+
+    /** Returns what a Vault server shows that pg_tde's own files name. */
+    synchronized Mono<VaultReport> examine(KeyProviderSettings.InVault settings) {
+        return ((VaultKeyProvider) vault(settings).provider()).examine();
     }
 
     /** Returns access to the KMIP servers themselves, for code that does not only fetch keys. */

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
@@ -36,7 +37,7 @@ import reactor.core.publisher.Mono;
         description =
                 "Checks everything that archiving, backup and restore need: the server, its role and settings, keys, clocks"
                         + " and disk space. It writes a test object to each repository, and follows a real WAL segment into the archive."
-                        + " It prints each problem with what to do; the worst one decides the exit code. Warnings do not change it.",
+                        + " It prints each problem with what to do; the worst one decides the exit code. Warnings and advice do not change it.",
         footer = {
             "tidemark check",
             "tidemark check --dry-run             shows what would be tested, and changes nothing",
@@ -57,7 +58,8 @@ public final class CheckCommand implements Verb {
 
     @Option(
             names = "--verbose",
-            description = "Print a line for each check, also for those that have passed or were skipped.")
+            description =
+                    "Print a line for each check, also for those that have passed or were skipped, and more advice.")
     boolean verbose;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -88,12 +90,12 @@ public final class CheckCommand implements Verb {
     }
 
     private boolean isPrinted(Finding finding) {
-        return !json && !nagios && (verbose || dryRun || needsAPerson(finding));
+        return !json && !nagios && (verbose || dryRun || needsAPerson(finding) || isAdviceForAll(finding));
     }
 
     /** Runs the check as a step of another command. It prints only what needs a person, and passes over findings that this command expects. */
     public ExitCode runBriefly(CommandContext context, Predicate<Finding> isExpected) {
-        return told(context, check(context, isExpected));
+        return told(context, check(context, isExpected.or(finding -> finding.advice() != null)));
     }
 
     private CheckReport check(CommandContext context, Predicate<Finding> isExpected) {
@@ -157,6 +159,11 @@ public final class CheckCommand implements Verb {
 
     private PrintStream lines(CommandContext context, Weight weight) {
         return dryRun ? context.console().text() : context.console().report(weight);
+    }
+
+    private static boolean isAdviceForAll(Finding finding) {
+        Advice advice = finding.advice();
+        return advice != null && !advice.isVerbose();
     }
 
     private static boolean needsAPerson(Finding finding) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.check;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.engine.console.Printable;
 import io.tidemark.pipeline.json.Json;
 import java.time.Duration;
@@ -35,14 +36,17 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
 
     private static final int PROBE_WIDTH = 16;
     private static final int MOST_NAMED = 3;
+    private static final String CYAN = "\033[36m";
 
     /** Returns the finding, and its hint on a line of its own. */
     static List<String> lines(Finding finding, boolean coloured) {
         List<String> lines = new ArrayList<>();
-        String verdict = String.format(Locale.ROOT, "%-7s", finding.verdict());
-        lines.add((coloured ? colour(finding.verdict()) + verdict + "\033[0m" : verdict)
+        Advice advice = finding.advice();
+        String verdict = String.format(Locale.ROOT, "%-7s", advice == null ? finding.verdict() : "ADVICE");
+        lines.add((coloured ? (advice == null ? colour(finding.verdict()) : CYAN) + verdict + "\033[0m" : verdict)
                 + String.format(Locale.ROOT, "  %-" + PROBE_WIDTH + "s ", finding.probe())
-                + Printable.of(finding.text()));
+                + Printable.of(finding.text())
+                + (advice == null ? "" : " [" + advice + "]"));
         if (finding.hint() != null) {
             lines.add(" ".repeat(9) + "HINT: " + Printable.of(finding.hint()));
         }
@@ -102,6 +106,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                         one.probe(),
                         one.text(),
                         one.hint(),
+                        one.advice() == null ? null : one.advice().toString(),
                         one.figures().isEmpty() ? null : new TreeMap<>(one.figures()),
                         one.verdict() == Verdict.FAIL ? code(one).number() : null))
                 .toList();
@@ -125,6 +130,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
             String probe,
             String found,
             @Json.IfPresent @Nullable String hint,
+            @Json.IfPresent @Nullable String advice,
             @Json.IfPresent @Nullable Map<String, Long> figures,
             @Json.IfPresent @Nullable Integer exitCode) {}
 

@@ -201,7 +201,7 @@ public final class KeysAuditText {
                 .leftOver()
                 .forEach(node -> lines.add("    dropped   " + String.join(", ", node.files()) + ", left over by node "
                         + node.node()
-                        + " after DROP DATABASE: no server asks for the key; move such files out of pg_tde/"
+                        + " from a dropped database: no server asks for the key; move such files out of pg_tde/"
                         + " before you upgrade pg_tde, which converts them all"));
         for (Destruction.Restore restore : destruction.restores()) {
             LoggedChange from = restore.from();

@@ -5,17 +5,24 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.kmip.tls.TlsFiles;
 import io.tidemark.kmip.tls.TrustAnchors;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.daemon.metrics.Standing.Expiry;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.keys.ProviderCertificates;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultReport;
+import io.tidemark.pipeline.tde.TdeCertificates;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -23,7 +30,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Finds out when certificates and tokens expire that the configuration needs. If a server cannot be reached, its last answer is
+ * Finds out when certificates and tokens expire that the configuration or pg_tde needs. If a server cannot be reached, its last answer is
  * used: a certificate does not become valid for longer because its server is down.
  */
 final class Expiries {
@@ -31,6 +38,7 @@ final class Expiries {
     private static final String SERVER = "server certificate";
     private static final String AUTHORITY = "authority";
     private static final String TOKEN = "token";
+    private static final String OF_PG_TDE = "pg_tde ";
 
     private final CommandContext context;
     private final Clock clock;
@@ -44,8 +52,8 @@ final class Expiries {
     /** Returns the certificates. Asks all servers and files at each subscription, one after the other. Never fails. */
     static Flux<Expiry> of(CommandContext context) {
         Expiries expiries = new Expiries(context);
-        return expiries.remembered(
-                () -> Flux.concat(expiries.ofKmip(), expiries.ofVault(expiries::certificate), expiries.ofBuckets()));
+        return expiries.remembered(() -> Flux.concat(
+                expiries.ofKmip(), expiries.ofVault(expiries::certificate), expiries.ofBuckets(), expiries.ofPgTde()));
     }
 
     /** Does the same for Vault's tokens, which are renewed within minutes or hours. */
@@ -121,6 +129,34 @@ final class Expiries {
         return report.token() instanceof VaultReport.Expiring token
                 ? Flux.just(new Expiry(TOKEN, vault.name(), clock.instant().plus(token.left())))
                 : Flux.empty();
+    }
+
+    private Flux<Expiry> ofPgTde() {
+        return Flux.fromIterable(context.configuration().clusters().values()).transform(inTurn(this::ofPgTde, 1));
+    }
+
+    /** Forgets the providers that pg_tde no longer uses, so that their alerts end. */
+    private Flux<Expiry> ofPgTde(ClusterSettings cluster) {
+        String prefix = cluster.name() + "/";
+        return context.tdeCertificates(cluster)
+                .collectList()
+                .flatMapIterable(providers -> {
+                    Set<String> used = new HashSet<>();
+                    List<Expiry> found = new ArrayList<>();
+                    for (TdeCertificates.OfProvider provider : providers) {
+                        String name = prefix + provider.provider();
+                        for (ProviderCertificates.Found one : provider.certificates()) {
+                            used.add(name);
+                            CertificateFacts facts = one.facts();
+                            if (facts != null) {
+                                found.add(new Expiry(OF_PG_TDE + one.role(), name, facts.notAfter()));
+                            }
+                        }
+                    }
+                    known.values().removeIf(old -> old.name().startsWith(prefix) && !used.contains(old.name()));
+                    return found;
+                })
+                .onErrorComplete();
     }
 
     private Flux<Expiry> ofBuckets() {

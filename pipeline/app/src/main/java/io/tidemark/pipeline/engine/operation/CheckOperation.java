@@ -11,6 +11,7 @@ import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
 import io.tidemark.pipeline.check.host.KeysProbe;
 import io.tidemark.pipeline.check.host.SpaceProbe;
+import io.tidemark.pipeline.check.host.TdeCertificatesProbe;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
@@ -38,6 +39,7 @@ import io.tidemark.pipeline.check.store.KeysetProbe;
 import io.tidemark.pipeline.check.store.LagProbe;
 import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
@@ -99,9 +101,7 @@ public final class CheckOperation {
 
         run.add("configuration", new ConfigurationProbe(context.effective(), cluster, settings));
         run.add("keys", new KeysProbe(context.configuration().keys(), context.keys()));
-        run.add(
-                "certificates",
-                new CertificatesProbe(keyServices, context.keys().vaults(), context.clock()));
+        addCertificates(run, keyServices);
         if (cluster.schedule().isSet()) {
             run.add("schedule", scheduled);
         }
@@ -134,7 +134,19 @@ public final class CheckOperation {
                         context.clock(),
                         context.random(),
                         context.cpu()));
-        awaitEach(run.findings(), findings);
+        awaitEach(run.findings().filter(finding -> !isSilenced(finding)), findings);
+    }
+
+    private boolean isSilenced(Finding finding) {
+        Advice advice = finding.advice();
+        return advice != null && cluster.check().silenced().contains(advice);
+    }
+
+    private void addCertificates(CheckRun run, List<KmipService> keyServices) {
+        run.add(
+                "certificates",
+                new CertificatesProbe(keyServices, context.keys().vaults(), context.clock()));
+        run.add("certificates", new TdeCertificatesProbe(context.tdeCertificates(cluster), context.clock()));
     }
 
     private void addServer(

@@ -9,6 +9,7 @@ import io.tidemark.pipeline.ExpectedOutput;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.sinks.StoreUnavailable;
@@ -34,6 +35,21 @@ final class CheckReportTest {
     @Test
     void warningsAndSkipped_doNotChangeTheExitCode() {
         assertThat(report(OK, WARN, Finding.skipped("x", "why")).worst()).isEqualTo(ExitCode.DONE);
+    }
+
+    @Test
+    void advice_isOkForExitCodesNagiosAndScripts() {
+        Finding advice = Finding.advice(Advice.PLAIN_WAL, "pg_tde", "plain", "encrypt it");
+        CheckReport report = report(advice);
+
+        assertThat(report.worst()).isEqualTo(ExitCode.DONE);
+        assertThat(report.nagiosCode()).isEqualTo(ExitCode.DONE);
+        assertThat(report.nagiosLine()).isEqualTo(report(OK).nagiosLine());
+        assertThat(report.json(/* dryRun= */ false))
+                .contains(
+                        "{\"status\":\"ok\",\"probe\":\"pg_tde\",\"found\":\"plain\",\"hint\":\"encrypt it\",\"advice\":\"plain-wal\"}");
+        assertThat(CheckReport.lines(advice, /* coloured= */ false))
+                .containsExactly("ADVICE   pg_tde           plain [plain-wal]", "         HINT: encrypt it");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.daemon.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.config.CheckRules;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RehearsalRules;
@@ -245,7 +246,8 @@ final class ClusterScheduleTest {
                         rules,
                         RetentionRules.NONE,
                         RehearsalRules.STANDARD,
-                        ReceiveRules.STANDARD),
+                        ReceiveRules.STANDARD,
+                        CheckRules.STANDARD),
                 () -> Duration.ZERO,
                 kind -> due -> {
                     begun.add(kind.command());

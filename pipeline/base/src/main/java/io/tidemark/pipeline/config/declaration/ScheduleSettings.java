@@ -75,7 +75,8 @@ public final class ScheduleSettings {
                     List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE),
                     JOBS,
                     RehearsalSettings.OTHERS,
-                    ReceiveSettings.ALL)
+                    ReceiveSettings.ALL,
+                    CheckSettings.ALL)
             .<Setting<?>>flatMap(List::stream)
             .sorted(Comparator.comparing(
                     setting -> Setting.split(setting.pattern()).get(2)))

@@ -1,8 +1,10 @@
 package io.tidemark.pipeline.config.reading;
 
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.ArchivePushSettings;
 import io.tidemark.pipeline.config.BackupDefaults;
+import io.tidemark.pipeline.config.CheckRules;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.CompressionSettings;
 import io.tidemark.pipeline.config.Configuration;
@@ -21,6 +23,7 @@ import io.tidemark.pipeline.config.RestoreSettings;
 import io.tidemark.pipeline.config.RetentionRules;
 import io.tidemark.pipeline.config.ScheduleRules;
 import io.tidemark.pipeline.config.TdeSettings;
+import io.tidemark.pipeline.config.declaration.CheckSettings;
 import io.tidemark.pipeline.config.declaration.DaemonSettings;
 import io.tidemark.pipeline.config.declaration.LimitSettings;
 import io.tidemark.pipeline.config.declaration.ReceiveSettings;
@@ -30,9 +33,11 @@ import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -145,7 +150,20 @@ final class ConfigurationBuilder {
                         values.orNull(ReceiveSettings.CONNECTION, name),
                         values.required(ReceiveSettings.SLOT, name),
                         values.required(ReceiveSettings.SYNCHRONOUS, name),
-                        values.required(ReceiveSettings.INTERVAL, name)));
+                        values.required(ReceiveSettings.INTERVAL, name)),
+                new CheckRules(silenced(name), values.orNull(CheckSettings.MAX_KEY_AGE, name)));
+    }
+
+    private Set<Advice> silenced(String cluster) {
+        String group = CheckSettings.SILENCE.key(cluster, "");
+        Set<Advice> found = new HashSet<>();
+        for (String key : values.keys()) {
+            if (key.startsWith(group)) {
+                values.value(CheckSettings.SILENCE, cluster, key.substring(group.length()))
+                        .ifPresent(found::add);
+            }
+        }
+        return found;
     }
 
     private Map<String, CronExpression> jobs(String cluster) {

@@ -23,7 +23,7 @@ import reactor.core.publisher.Flux;
  * Tidemark's token. */
 public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvider> vaults, Clock clock)
         implements Probe {
-    private static final Duration SOON = Duration.ofDays(30);
+    static final Duration SOON = Duration.ofDays(30);
 
     /** A token is usually renewed when a third of its lifetime is left. If less than a quarter is left, nothing renews it. */
     private static final int PARTS_OF_A_TOKENS_TIME = 4;

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.config.Advice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks two limits of the running server that concern the keys in its memory: whether it may lock them there, and whether a
- * crash would write them into a core dump. Blocks.
+ * Checks what concerns the keys in the memory of the running server: whether it may lock them there, and whether a crash or swapping
+ * would write them to a disk. Blocks.
  */
 final class KeysInMemory {
     private final Path proc;
@@ -23,12 +24,35 @@ final class KeysInMemory {
         this.proc = proc;
     }
 
-    /** Returns no findings if both limits are good, or cannot be read. */
+    /** Returns no findings about what is good, or cannot be read. */
     List<Finding> findings(String probe, long server) {
         List<Finding> findings = new ArrayList<>();
         locked(probe, server).ifPresent(findings::add);
         dumped(probe, server).ifPresent(findings::add);
+        swapped(probe).ifPresent(findings::add);
         return findings;
+    }
+
+    /** pg_tde locks only its principal keys in memory. Swap on zram never leaves the memory. */
+    private Optional<Finding> swapped(String probe) {
+        List<String> places;
+        try (Stream<String> lines = Files.lines(proc.resolve("swaps"), StandardCharsets.ISO_8859_1)) {
+            places = lines.skip(1)
+                    .map(line -> line.split("\\s+", 2)[0])
+                    .filter(place -> !place.isEmpty() && !place.startsWith("/dev/zram"))
+                    .toList();
+        } catch (IOException | UncheckedIOException notTold) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                places.isEmpty()
+                        ? Finding.ok(probe, "this host does not swap to a disk")
+                        : Finding.advice(
+                                Advice.SWAP,
+                                probe,
+                                "this host swaps to " + String.join(", ", places)
+                                        + ": decrypted rows and internal keys can be written there",
+                                "encrypt the swap space if it is not, or set MemorySwapMax=0 in the server's systemd unit"));
     }
 
     /**
@@ -52,7 +76,8 @@ final class KeysInMemory {
     private Optional<Finding> dumped(String probe, long server) {
         String limit = limit(server, "Max core file size");
         String pattern = first(proc.resolve("sys/kernel/core_pattern"), "").strip();
-        boolean thrownAway = pattern.isEmpty() || pattern.matches("\\|\\S*/(false|true)\\b.*");
+        boolean thrownAway =
+                pattern.isEmpty() || pattern.equals("/dev/null") || pattern.matches("\\|\\S*/(false|true)\\b.*");
         if (limit.isEmpty() || limit.equals("0") || thrownAway) {
             return Optional.empty();
         }

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.check.host;
 
 import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.config.Advice;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,10 +31,12 @@ final class RewoundNode {
                         "this data directory was rewound, so its encrypted relations may have blocks under another node's key",
                         "stop the server and run `tidemark tde checksums` on the directory; " + REBUILD
                                 + " rebuilds it safely")
-                : Finding.ok(
+                : Finding.advice(
+                        Advice.REWIND,
                         probe,
-                        "pg_rewind and pg_tde_rewind are unsafe here, and so is pg_createsubscriber if WAL is encrypted; "
-                                + REBUILD + " lets an old primary rejoin");
+                        "pg_rewind and pg_tde_rewind are unsafe here, and so is pg_createsubscriber if WAL is encrypted;"
+                                + " this holds for pg_tde up to 2.2.0, and for a later one unless its release notes say otherwise",
+                        REBUILD + " lets an old primary rejoin");
     }
 
     private static boolean isOfRewind(Path label) {

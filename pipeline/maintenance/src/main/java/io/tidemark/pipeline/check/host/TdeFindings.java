@@ -89,7 +89,9 @@ record TdeFindings(
                         .ifPresent(found -> {
                             orFailed(report, () -> keys(report, found.inUse()));
                             missing(dataDirectory, found.inUse()).ifPresent(report::add);
-                            leftOver(found).ifPresent(report::add);
+                            new KeyAdvice(NAME, dataDirectory, found)
+                                    .findings(cluster.check().maxKeyAge(), clock.instant())
+                                    .forEach(report::add);
                             inMemory(dataDirectory).forEach(report::add);
                             report.add(RewoundNode.finding(NAME, dataDirectory));
                         }));
@@ -134,15 +136,6 @@ record TdeFindings(
                         "missing on this host, although the server reads them when it starts: "
                                 + String.join(", ", missing),
                         "put them there, as on the other nodes; or `tidemark tde change-provider` while it is down"));
-    }
-
-    private static Optional<Finding> leftOver(TdeFiles found) {
-        return found.dropped().isEmpty()
-                ? Optional.empty()
-                : Optional.of(Finding.ok(
-                        NAME,
-                        "no server needs the keys that dropped databases have left: "
-                                + String.join(", ", found.leftOver())));
     }
 
     private void keys(ProbeReport report, TdeFiles found) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.probe;
 
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -19,6 +20,7 @@ import reactor.core.Exceptions;
  * @param kind of a {@link Verdict#FAIL} that the probe decided itself; otherwise null
  * @param failure of a {@link Verdict#FAIL} that was an error; otherwise null
  * @param figures the numbers in the text, for programs; their names are those of {@code daemon status --json}
+ * @param advice its kind if the finding is advice, whose verdict is {@link Verdict#OK}; otherwise null
  */
 public record Finding(
         Verdict verdict,
@@ -27,7 +29,8 @@ public record Finding(
         @Nullable String hint,
         @Nullable FailureKind kind,
         @Nullable Throwable failure,
-        Map<String, Long> figures) {
+        Map<String, Long> figures,
+        @Nullable Advice advice) {
     private static final String HINT = "\nHINT: ";
 
     public Finding(
@@ -37,7 +40,7 @@ public record Finding(
             @Nullable String hint,
             @Nullable FailureKind kind,
             @Nullable Throwable failure) {
-        this(verdict, probe, text, hint, kind, failure, Map.of());
+        this(verdict, probe, text, hint, kind, failure, Map.of(), null);
     }
 
     public Finding {
@@ -49,6 +52,11 @@ public record Finding(
 
     public static Finding ok(String probe, String text) {
         return new Finding(Verdict.OK, probe, text, null, null, null);
+    }
+
+    /** Returns a finding that a person may want to act on. For exit codes, Nagios and scripts it is OK. */
+    public static Finding advice(Advice advice, String probe, String text, String hint) {
+        return new Finding(Verdict.OK, probe, text, hint, null, null, Map.of(), advice);
     }
 
     /** @param why what is missing for the probe, or why it did not have to run */
@@ -89,17 +97,17 @@ public record Finding(
 
     /** Returns the same finding with another hint. */
     public Finding withHint(String other) {
-        return new Finding(verdict, probe, text, other, kind, failure, figures);
+        return new Finding(verdict, probe, text, other, kind, failure, figures, advice);
     }
 
     /** Returns the same finding with the numbers in its text. */
     public Finding with(Map<String, Long> known) {
-        return new Finding(verdict, probe, text, hint, kind, failure, known);
+        return new Finding(verdict, probe, text, hint, kind, failure, known, advice);
     }
 
     /** Returns the same finding, but a failure becomes a warning. Used for things that are not required. */
     public Finding asWarning() {
-        return verdict == Verdict.FAIL ? new Finding(Verdict.WARN, probe, text, hint, null, null, figures) : this;
+        return verdict == Verdict.FAIL ? new Finding(Verdict.WARN, probe, text, hint, null, null, figures, null) : this;
     }
 
     /** Returns the error's message and details on one line, without its hint. */

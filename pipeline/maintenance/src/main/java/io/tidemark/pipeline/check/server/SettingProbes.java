@@ -216,7 +216,7 @@ public final class SettingProbes {
                 || server.setting("pg_tde.wal_encrypt").isPresent();
         return hasTde
                 ? "leave them off on this cluster: PostgreSQL's tool for it writes into pages that pg_tde has encrypted,"
-                        + " and destroys them. To get checksums, move the data by dump or logical replication into a new"
+                        + " and destroys them, and the tool of pg_tde up to 2.2.0 skips them. To get checksums, move the data by dump or logical replication into a new"
                         + " cluster (initdb --data-checksums)"
                 : "only if pg_tde never encrypted a table here (it leaves a directory pg_tde in the data directory): stop the server"
                         + " and its standbys, on each of them pg_checksums --enable -D "

@@ -46,6 +46,12 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                    AND NOT %s.pg_tde_is_encrypted(c.oid::pg_catalog.regclass)
              ORDER BY c.oid LIMIT 3""";
 
+    private static final String USE = """
+            SELECT (SELECT pg_catalog.count(*) FROM pg_catalog.pg_class c JOIN pg_catalog.pg_am a ON a.oid = c.relam
+                     WHERE a.amname = 'tde_heap' AND c.relkind IN ('r', 'm') AND c.relpersistence <> 't') AS tables,
+                   pg_catalog.current_setting('pg_tde.enforce_encryption', true) AS enforces, temp_files
+              FROM pg_catalog.pg_stat_database WHERE datname = pg_catalog.current_database()""";
+
     /**
      * One of the two trigger functions.
      *
@@ -73,7 +79,9 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                     SessionMode.SQL,
                     connection ->
                             await(connection.query(DATABASES)).rows().forEach(row -> names.add(text(row, "datname"))));
-            names.stream().limit(MOST_DATABASES).forEach(name -> examineDatabase(report, name));
+            List<TdeAdvice.Database> databases = new ArrayList<>();
+            names.stream().limit(MOST_DATABASES).forEach(name -> examineDatabase(report, name, databases));
+            TdeAdvice.of(state, databases).forEach(report::add);
             if (names.size() > MOST_DATABASES) {
                 report.skip(names.size() - MOST_DATABASES + " databases beyond the first " + MOST_DATABASES
                         + " were not checked");
@@ -101,7 +109,8 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                 : Finding.ok(NAME, "loaded, WAL is not encrypted");
     }
 
-    private void examineDatabase(ProbeReport report, String database) {
+    /** @param databases gets the database if it has the extension */
+    private void examineDatabase(ProbeReport report, String database, List<TdeAdvice.Database> databases) {
         try {
             access.with(database, connection -> {
                 List<Trigger> triggers = await(connection.query(TRIGGERS)).rows().stream()
@@ -124,6 +133,12 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                                                     .map(row -> text(row, "name"))
                                                     .toList()))
                             .forEach(report::add);
+                    QueryResult.Row use = await(connection.query(USE)).single();
+                    databases.add(new TdeAdvice.Database(
+                            database,
+                            Long.parseLong(text(use, "tables")) - number,
+                            text(use, "enforces").equals("on"),
+                            Long.parseLong(text(use, "temp_files"))));
                 }
             });
         } catch (PostgresFailed refused) {

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.failure.FailureKind;
@@ -102,7 +103,9 @@ final class TdeFindingsTest {
 
     @Test
     void rewinds_areCalledUnsafe_andOneThatHasHappenedIsAWarning() throws IOException {
-        assertThat(all()).anyMatch(finding -> finding.text().startsWith("pg_rewind and pg_tde_rewind are unsafe here"));
+        assertThat(all())
+                .anyMatch(finding -> finding.text().startsWith("pg_rewind and pg_tde_rewind are unsafe here")
+                        && finding.text().contains("pg_tde up to 2.2.0"));
 
         Files.writeString(
                 data.resolve("backup_label.old"), "CHECKPOINT LOCATION: 0/3000060\nBACKUP METHOD: pg_rewind\n");
@@ -260,9 +263,26 @@ final class TdeFindingsTest {
             limits(server, "unlimited", "unlimited");
             Files.writeString(proc.resolve("sys/kernel/core_pattern"), "|/bin/false\n");
             assertThat(findings()).allMatch(finding -> finding.verdict() == Verdict.OK);
+
+            Files.writeString(proc.resolve("sys/kernel/core_pattern"), "/dev/null\n");
+            assertThat(findings()).allMatch(finding -> finding.verdict() == Verdict.OK);
         } finally {
             server.destroyForcibly().waitFor();
         }
+    }
+
+    @Test
+    void swapOnADisk_isAdvice() throws IOException {
+        String inMemory = "Filename Type Size Used Priority\n/dev/zram0 partition 8388604 0 100\n";
+        Files.writeString(proc.resolve("swaps"), inMemory);
+        assertThat(new KeysInMemory(proc).findings("pg_tde", 1)).allMatch(finding -> finding.advice() == null);
+
+        Files.writeString(proc.resolve("swaps"), inMemory + "/swap.img\tfile\t4194300\t0\t-2\n");
+
+        assertThat(new KeysInMemory(proc).findings("pg_tde", 1)).singleElement().satisfies(finding -> {
+            assertThat(finding.advice()).isEqualTo(Advice.SWAP);
+            assertThat(finding.text()).contains("swaps to /swap.img:");
+        });
     }
 
     private void limits(Process server, String core, String locked) throws IOException {

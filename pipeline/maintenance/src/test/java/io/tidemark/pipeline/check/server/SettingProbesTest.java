@@ -128,6 +128,10 @@ final class SettingProbesTest {
         assertWarns(States.healthy().with("fsync", "off"), "fsync", "ALTER SYSTEM SET fsync = on");
         assertWarns(States.healthy().with("data_checksums", "off"), "data checksums", "pg_checksums --enable");
         assertWarns(States.healthy().with("data_checksums", "off"), "data checksums", "only if pg_tde never");
+        assertWarns(
+                States.healthy().with("data_checksums", "off").with("shared_preload_libraries", "pg_tde"),
+                "data checksums",
+                "pg_tde up to 2.2.0");
     }
 
     @Test

@@ -1,0 +1,92 @@
+package io.tidemark.it.encrypted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.ChildServer;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.PgTde;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.kmip.PyKmip;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** What {@code check} and the service say about a live server that does not follow pg_tde's guides. */
+@ExtendWith(TestEnvironment.Provided.class)
+final class LiveAdviceTest {
+    @Test
+    void advice_changesNoStatus_andACertificateNearItsEndDoes(TestEnvironment environment) throws Exception {
+        try (LiveCluster live = new LiveCluster(environment).withKeys();
+                PyKmip kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
+                Connection session = live.server.connect()) {
+            Cluster cluster = live.cluster;
+            live.sql("SELECT pg_tde_add_global_key_provider_file('inside', 'inside.per')");
+            live.rotate("second", "inside");
+            cluster.backup(live.server);
+
+            assertThat(check(live).said())
+                    .contains("[plain-wal]", "[keys-in-data-directory]")
+                    .doesNotContain("[enforce-encryption]");
+            assertThat(check(live, "--verbose").said())
+                    .contains("[enforce-encryption]", "[temporary-files]", "[rewind]", "swap");
+            Programs.Outcome silent = check(live, "--set=cluster.prod.check.silence=plain-wal,keys-in-data-directory");
+            assertThat(silent.said()).doesNotContain("ADVICE");
+            assertThat(silent.exit()).as(silent.said()).isZero();
+            assertThat(check(live, "--nagios").said()).doesNotContain("pg_tde");
+
+            PgTde.addProvider(session, "kms", cluster, kms);
+            live.rotate("third", "kms");
+            assertThat(check(live).said()).doesNotContain("certificate");
+            renewForThreeDays(cluster, kms);
+
+            assertThat(check(live).said())
+                    .containsPattern(
+                            "WARN +certificates +pg_tde's provider \"kms\": the client certificate .* expires in 2 days");
+            int port = ChildServer.freePort();
+            cluster.killDaemons();
+            cluster.start("daemon", "--set=daemon.metrics=127.0.0.1:" + port);
+            Cluster.await(
+                    live.server,
+                    () -> metrics(port).contains("{name=\"prod/kms\",what=\"pg_tde client certificate\"}"),
+                    "the service shows the certificate");
+        }
+    }
+
+    private static Programs.Outcome check(LiveCluster live, String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.add("--set=cluster.prod.connection=" + live.cluster.connection(live.server));
+        return live.cluster.product().run("check", words.toArray(String[]::new));
+    }
+
+    private static void renewForThreeDays(Cluster cluster, PyKmip kms) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(
+                "openssl req -x509 -days 3 -subj /CN=alice -addext extendedKeyUsage=clientAuth".split(" ", -1)));
+        Map.of("-key", "client-alice.key", "-CA", "ca.crt", "-CAkey", "ca.key")
+                .forEach((option, file) ->
+                        words.addAll(List.of(option, kms.pki().file(file).toString())));
+        Process openssl = new ProcessBuilder(words)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        byte[] renewed = openssl.getInputStream().readAllBytes();
+        assertThat(openssl.waitFor()).isZero();
+        Files.write(cluster.directory().resolve("client-alice.crt"), renewed);
+    }
+
+    private static String metrics(int port) {
+        try (InputStream in =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException notYet) {
+            return "";
+        }
+    }
+}
