@@ -58,6 +58,14 @@ final class LiveAdviceTest {
                     live.server,
                     () -> metrics(port).contains("{name=\"prod/kms\",what=\"pg_tde client certificate\"}"),
                     "the service shows the certificate");
+
+            // Only the commands follow this clock.
+            cluster.withClock(environment.clock());
+            String limit = "--set=cluster.prod.check.max-key-age=1d";
+            assertThat(check(live, "--dry-run", limit).said()).doesNotContain("[old-principal-key]");
+            environment.clock().passDays(2);
+            assertThat(check(live, "--dry-run", limit).said())
+                    .contains("principal key \"third\" of kms has been in use for 2 days", "[old-principal-key]");
         }
     }
 

@@ -42,7 +42,9 @@ final class TenantLeavesTest {
             live.server.stop();
             live.server.start();
             String connection = "cluster.prod.connection=" + cluster.connection(live.server);
-            assertThat(cluster.run("check", "--set", connection).said()).doesNotContain("first");
+            assertThat(cluster.run("check", "--verbose", "--set", connection).said())
+                    .contains("[dropped-database]")
+                    .doesNotContain("\"first\"");
             cluster.run(
                     "tde", "keys", live.server.dataDirectory().resolve("pg_tde").toString());
             Programs.Outcome remote = cluster.backup(

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class DroppedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void audit_afterTheDrop_namesOnlyTheOlderBackup() throws IOException {
         String before = backup();
         assertThat(cluster.run("keys", "audit", KEY).said()).contains("IN USE");
@@ -116,6 +118,7 @@ final class DroppedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void databaseInATablespace_stillNeedsItsKey_alsoWhileTheTablespaceIsNotMounted() throws IOException {
         dropDatabase();
         destroyKey();
