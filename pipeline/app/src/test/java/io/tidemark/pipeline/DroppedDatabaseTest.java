@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class DroppedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void audit_afterTheDrop_namesOnlyTheOlderBackup() throws IOException {
         String before = backup();
         assertThat(cluster.run("keys", "audit", KEY).said()).contains("IN USE");
@@ -98,6 +100,8 @@ final class DroppedDatabaseTest {
         assertThat(keys().code()).as(keys().said()).isZero();
         assertThat(keys().said()).contains("dropped database " + TENANT);
         assertThat(cluster.must("keys", "audit").said()).doesNotContain("NEEDS", "without all internal keys");
+        Path moved = Files.copy(directory.resolve("keyring.per"), directory.resolve("moved.per"));
+        cluster.must("tde", "change-provider", cluster.data.toString(), "ring", "path=" + moved);
     }
 
     /** pg_tde lets the user delete a global provider that only dropped databases name. */
@@ -114,6 +118,7 @@ final class DroppedDatabaseTest {
     }
 
     @Test
+    @Tag("slow")
     void databaseInATablespace_stillNeedsItsKey_alsoWhileTheTablespaceIsNotMounted() throws IOException {
         dropDatabase();
         destroyKey();
