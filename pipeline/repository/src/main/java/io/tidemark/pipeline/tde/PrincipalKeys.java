@@ -55,7 +55,19 @@ public final class PrincipalKeys {
 
     /** Returns the keys as a server on this host gets them. It knows nothing of Tidemark's configuration. */
     public PrincipalKeys asRecorded() {
-        return new PrincipalKeys(recorded);
+        return new PrincipalKeys(provider -> new OfServer(recorded.of(provider)));
+    }
+
+    private record OfServer(KeyProvider provider) implements KeyProvider {
+        @Override
+        public String name() {
+            return provider.name();
+        }
+
+        @Override
+        public Mono<FetchedKey> fetch(KeyReference reference) {
+            return provider.fetch(reference).map(FetchedKey::asPgTdeGetsIt);
+        }
     }
 
     /** Returns the name of the provider in {@code keys.provider} that is used in the place of one of pg_tde's. */

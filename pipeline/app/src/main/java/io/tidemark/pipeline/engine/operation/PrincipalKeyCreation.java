@@ -72,7 +72,9 @@ final class PrincipalKeyCreation {
                         ? real.fetch(reference)
                                 .map(found -> usable(key, found))
                                 .onErrorResume(failure -> planning && isAbsent(failure), failure -> placeholder(key))
-                        : real.fetch(reference).onErrorMap(KeysFailed.class, PrincipalKeyCreation::withOption);
+                        : real.fetch(reference)
+                                .map(FetchedKey::asPgTdeGetsIt)
+                                .onErrorMap(KeysFailed.class, PrincipalKeyCreation::withOption);
             }
         };
     }

@@ -108,7 +108,8 @@ final class KeyReading {
             return server.ask(new Export(id, null), ProtocolVersion.V2_1)
                     .flatMap(given -> Mono.using(
                             () -> given,
-                            answer -> Mono.fromCallable(() -> key(answer.object(), id, reference, attributes)),
+                            answer -> Mono.fromCallable(() -> key(answer.object(), id, reference, attributes)
+                                    .asExported()),
                             Export.Answer::close))
                     .onErrorMap(KmipException.class, failure -> failure.isTransient() ? failure : refused);
         });

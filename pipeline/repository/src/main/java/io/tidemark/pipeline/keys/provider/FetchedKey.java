@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys.provider;
 
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.crypto.keyset.CheckValue;
+import io.tidemark.pipeline.failure.KeysFailed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ public final class FetchedKey implements AutoCloseable {
     private final @Nullable String id;
     private final KeyState state;
     private final CheckValue check;
+    private final boolean exported;
 
     /**
      * @param bytes given: closed together with this object
@@ -26,6 +28,7 @@ public final class FetchedKey implements AutoCloseable {
         this.name = name;
         this.id = id;
         this.state = state;
+        this.exported = false;
         try {
             this.check = CheckValue.of(bytes);
         } catch (RuntimeException malformed) {
@@ -34,7 +37,8 @@ public final class FetchedKey implements AutoCloseable {
         }
     }
 
-    private FetchedKey(FetchedKey of) {
+    private FetchedKey(FetchedKey of, boolean exported) {
+        this.exported = exported;
         this.bytes = of.bytes.duplicate();
         this.name = of.name;
         this.id = of.id;
@@ -65,7 +69,31 @@ public final class FetchedKey implements AutoCloseable {
 
     /** Returns a second object with the same key. Each is closed separately. */
     public FetchedKey duplicate() {
-        return new FetchedKey(this);
+        return new FetchedKey(this, exported);
+    }
+
+    /** Returns a second object with the same key, for a key that its server gives only by Export. This object is closed. */
+    public FetchedKey asExported() {
+        try (FetchedKey given = this) {
+            return new FetchedKey(given, /* exported= */ true);
+        }
+    }
+
+    /**
+     * Returns this key if pg_tde would get it too. pg_tde asks with Get, which some servers refuse for a revoked key.
+     *
+     * @throws KeysFailed if the key was only exported. It is closed then
+     */
+    public FetchedKey asPgTdeGetsIt() {
+        if (!exported) {
+            return this;
+        }
+        close();
+        throw new KeysFailed(
+                KeysFailed.Reason.STATE,
+                "key \"" + name + "\" is " + state.word() + ", and its KMIP server no longer gives it to pg_tde",
+                null,
+                null);
     }
 
     @Override
