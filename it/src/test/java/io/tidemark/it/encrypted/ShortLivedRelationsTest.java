@@ -53,6 +53,13 @@ final class ShortLivedRelationsTest {
             cluster.run("verify");
             live.requireRestored(
                     cluster.restore("copy", "--tablespace-map", space + "=" + cluster.newDirectory("copy-space")), 10);
+            live.requireRestored(
+                    cluster.restore(
+                            "anew",
+                            "--new-internal-keys",
+                            "--tablespace-map",
+                            space + "=" + cluster.newDirectory("anew-space")),
+                    10);
         }
     }
 

@@ -318,6 +318,23 @@ final class EncryptedRestoreTest {
         bench.assertRelations(origin);
     }
 
+    /** A backup ends well with such a file only if its own WAL removes the file. */
+    @Test
+    void relationWhoseKeyTheBackupNeverSaw_doesNotPreventNewInternalKeys() {
+        TdeOrigin origin = new TdeOrigin(TdeSet.bundled("basic"), scratch);
+        Capture capture = origin.captured(bench.repository, TdeOrigin.Keys.KEPT);
+        byte[] pages = origin.relationFile("16445");
+        bench.store(origin.backedUp(TestBackup.ofDirectory(TdeBench.STOPPED), capture)
+                .file("base/5/99999", pages, TdeOrigin.relation("99999"), FileState.AS_FOUND, null, List.of(), 8192));
+
+        bench.restored(TdeOrigin.sources(null, Map.of("box", bench.otherRing())), TdeBench.OTHER.withNewInternalKeys());
+
+        assertThat(bench.target().resolve("base/5/99999")).hasBinaryContent(pages);
+        assertThat(bench.keyFiles().relationKeys(5).orElseThrow().find(1663, 99_999))
+                .as("replay must not write it unencrypted")
+                .isPresent();
+    }
+
     /** If the key file had an entry that cannot be decrypted, the server would stop in the middle of its recovery. */
     @Test
     void relation_whoseKeyWasDamaged_isLeftWithoutOne_andTheOthersComeBack() throws IOException {

@@ -50,7 +50,7 @@ final class NewInternalKeys implements RelationKeys {
 
     private static void requireDecryptable(OriginKeys origin, EncryptedFiles encrypted) {
         String why = encrypted.asFound().stream()
-                .filter(relation -> !origin.hasKey(relation))
+                .filter(relation -> !origin.hasKey(relation) && !origin.wasNeverSeen(relation))
                 .min(Comparator.naturalOrder())
                 .map(relation -> "the key of relation " + relation + " is damaged or lost")
                 .or(() -> encrypted.firstUndecryptable().map(file -> "pages of '" + file + "' are damaged"))

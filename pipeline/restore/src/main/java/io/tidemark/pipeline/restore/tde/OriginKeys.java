@@ -246,6 +246,17 @@ final class OriginKeys implements AutoCloseable {
         return files.wrapped();
     }
 
+    /**
+     * Returns whether a relation that is stored encrypted has no entry in any capture, not even a damaged one. It was dropped or
+     * rewritten before the backup could read its key, so the backup's own WAL removes its files.
+     */
+    boolean wasNeverSeen(RelFileLocator relation) {
+        RelationKeyFile file = files.relationKeys().get(relation.database());
+        return !files.wanted().containsKey(relation)
+                && file != null
+                && file.faults().isEmpty();
+    }
+
     boolean hasKey(RelFileLocator relation) {
         return relations.containsKey(relation);
     }

@@ -243,7 +243,9 @@ public final class RestoredKeys implements AutoCloseable, FileChange.Choice {
     }
 
     private FileChange changeOfRelation(StoredFile file, RelationSegment relation, List<PageSpan> zeros) {
-        if (file.state() == FileState.PLAIN || (file.state() == FileState.AS_FOUND && !relations.areNew())) {
+        if (file.state() == FileState.PLAIN
+                || (file.state() == FileState.AS_FOUND
+                        && (!relations.areNew() || origin.wasNeverSeen(relation.locator())))) {
             return FileChange.NONE;
         }
         InternalKey key =
