@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.restore;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -14,7 +15,8 @@ final class KeyOptions {
             description =
                     "Re-encrypt pg_tde's internal keys with this principal key, from a provider in keys.provider. With DB=, only those of"
                             + " that database; may be repeated. The data is not rewritten.")
-    List<String> principalKeys = List.of();
+    @Nullable
+    List<String> principalKeys;
 
     @Option(
             names = "--new-internal-keys",
@@ -55,7 +57,7 @@ final class KeyOptions {
                 null,
                 plainWal ? KeyChoice.Wal.PLAIN : KeyChoice.Wal.AS_ON_ORIGIN,
                 newInternalKeys ? internalKeys : null);
-        for (String key : principalKeys) {
+        for (String key : Objects.requireNonNullElse(principalKeys, List.<String>of())) {
             choice = choice.withParsed(key);
         }
         choice = changeProviders ? choice.with(KeyChoice.Origins.AT_STAND_INS) : choice;
