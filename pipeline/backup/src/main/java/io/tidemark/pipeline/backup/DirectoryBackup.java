@@ -6,6 +6,8 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.pack.EncryptionDetector;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
+import io.tidemark.pipeline.backup.piece.ClusterShape;
+import io.tidemark.pipeline.backup.piece.FileProgress.Pages;
 import io.tidemark.pipeline.backup.piece.Piece;
 import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
@@ -14,6 +16,7 @@ import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
+import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.source.BackupSource;
 import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.backup.source.SourceReading;
@@ -34,9 +37,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -48,8 +53,15 @@ import reactor.core.publisher.Mono;
 public final class DirectoryBackup {
     private final BackupParts parts;
     private final Node node;
+    private final List<Path> listed;
 
     public DirectoryBackup(BackupParts parts, Node node) {
+        this(parts, node, List.of());
+    }
+
+    /** @param listed further files and directories that the user wants in the backup */
+    public DirectoryBackup(BackupParts parts, Node node, List<Path> listed) {
+        this.listed = List.copyOf(listed);
         this.parts = parts;
         this.node = node;
     }
@@ -74,13 +86,19 @@ public final class DirectoryBackup {
         return with(directory, source -> {
             Instant began = parts.clock().instant();
             Header header = header(source);
-            return blocking(() -> source.plan(header)).flatMap(plan -> {
-                parts.progress().expect(plan.bytes());
-                return Mono.usingWhen(
-                        Mono.fromCallable(() -> begin(source, header)),
-                        run -> store(run, new StoppedFinalCheck(source, plan), began),
-                        parts::closeOnFiles);
-            });
+            return blocking(() -> new StoppedFinalCheck(
+                            source,
+                            source.plan(header),
+                            ConfigurationSearch.ofStopped(source.directory().root(), listed)))
+                    .flatMap(check -> {
+                        parts.progress()
+                                .expect(check.plan().bytes()
+                                        + check.configuration().bytes());
+                        return Mono.usingWhen(
+                                Mono.fromCallable(() -> begin(source, header)),
+                                run -> store(run, check, began),
+                                parts::closeOnFiles);
+                    });
         });
     }
 
@@ -104,8 +122,18 @@ public final class DirectoryBackup {
                 header.timeline(), header.redo(), header.cluster().segmentSize()));
         return run.whileAnnounced(histories(source, system, run.targets())
                 .then(parts.storeKeyFiles(source.keys(), system, node, run.targets()))
-                .then(run.store(BackedUpCluster.of(header), pieces(run, source)))
-                .then(Mono.defer(() -> run.publish(check, check.plan().warnings(), null, began))));
+                .then(run.store(
+                        BackedUpCluster.of(header),
+                        pieces(run, source)
+                                .concatWith(Flux.defer(
+                                        () -> check.configuration().pieces(shape(source), began, run.slots())))))
+                .then(Mono.defer(() -> run.publish(
+                        check,
+                        Stream.concat(check.configuration().warnings().stream(), check.plan().warnings().stream())
+                                .limit(BackupPlan.MAX_WARNINGS)
+                                .toList(),
+                        null,
+                        began))));
     }
 
     /**
@@ -153,6 +181,16 @@ public final class DirectoryBackup {
                         }),
                         reading -> closed(reading))
                 .subscribeOn(parts.files());
+    }
+
+    private static ClusterShape shape(BackupSource source) {
+        PgControl control = source.directory().control();
+        return new ClusterShape(
+                control.blockSize(),
+                control.walBlockSize(),
+                control.relationSegmentBlocks(),
+                control.segmentSize(),
+                Pages.BARE);
     }
 
     private void leftOut(String warning) {

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup;
 
+import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
@@ -25,8 +26,12 @@ import io.tidemark.pipeline.backup.request.BackupEvent;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
+import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.run.BackupRun;
+import io.tidemark.pipeline.backup.server.ConfigurationSearch;
+import io.tidemark.pipeline.backup.server.FoundConfiguration;
+import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
 import io.tidemark.pipeline.backup.wal.WalArrival;
 import io.tidemark.pipeline.backup.wal.WalOfBackup;
@@ -46,6 +51,7 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.ManifestChecksums;
 import io.tidemark.pipeline.postgres.ConnectionSettings;
 import io.tidemark.pipeline.postgres.PostgresClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -95,8 +101,14 @@ public final class OnlineBackup {
      * @param databaseBytes approximate size of the databases that the role may connect to
      * @param encryption what is known of pg_tde's keys
      * @param reading how the data would be read
+     * @param notIncluded the configuration files that the backup would not have
      */
-    public record Plan(OnlineServer server, long databaseBytes, TdeSummary encryption, BackupResult.Reading reading) {}
+    public record Plan(
+            OnlineServer server,
+            long databaseBytes,
+            TdeSummary encryption,
+            BackupResult.Reading reading,
+            List<String> notIncluded) {}
 
     /**
      * Where the server's files are.
@@ -104,11 +116,17 @@ public final class OnlineBackup {
      * @param node name of the server's data directory in the repositories
      * @param dataDirectory path of the data directory on this machine; null if only the server can read it
      * @param keyFiles the same path if pg_tde's key files can be read there; otherwise null
+     * @param listed further files and directories on the server's host that the user wants in the backup
      */
     public record Site(
             Node node,
             @Nullable Path dataDirectory,
-            @Nullable Path keyFiles) {}
+            @Nullable Path keyFiles,
+            List<Path> listed) {
+        public Site(Node node, @Nullable Path dataDirectory, @Nullable Path keyFiles) {
+            this(node, dataDirectory, keyFiles, List.of());
+        }
+    }
 
     private final BackupParts parts;
     private final Function<OnlineServer, Site> site;
@@ -142,9 +160,34 @@ public final class OnlineBackup {
                         .flatMap(found -> reading(session, found)
                                 .flatMap(reading -> session.databaseBytes()
                                         .flatMap(bytes -> encryption(session, found)
-                                                .map(encryption ->
-                                                        new Plan(session.server(), bytes, encryption, reading))))),
+                                                .zipWhen(
+                                                        known -> configuration(session, found),
+                                                        (encryption, files) -> new Plan(
+                                                                session.server(),
+                                                                bytes,
+                                                                encryption,
+                                                                reading,
+                                                                session.server().notIncluded(files)))))),
                 ServerSession::close);
+    }
+
+    /** If the server has its data directory under another path, as in a container, it also has other files in {@code /etc}. */
+    private static Mono<FoundConfiguration> configuration(ServerSession session, Site site) {
+        return sequential(() -> {
+                    OnlineServer server = session.server();
+                    Path here = site.dataDirectory();
+                    Path directory = server.dataDirectory().orElse(null);
+                    if (directory == null) {
+                        return here == null
+                                ? FoundConfiguration.NONE
+                                : ConfigurationSearch.ofStopped(here, site.listed());
+                    }
+                    boolean isLocal = here != null && Files.exists(directory) && Files.isSameFile(here, directory);
+                    HostFiles remote = session.files();
+                    return new ConfigurationSearch(isLocal ? HostFiles.local().orElse(remote) : remote, directory)
+                            .find(server.settings(), site.listed());
+                })
+                .onErrorMap(IOException.class, SourceFailure::ofSource);
     }
 
     private Mono<TdeSummary> encryption(ServerSession session, Site found) {
@@ -199,8 +242,9 @@ public final class OnlineBackup {
 
     private Mono<BackupResult> backUp(ServerSession session, Site found, Instant began) {
         return reading(session, found)
-                .flatMap(reading -> Mono.usingWhen(
-                        Mono.fromCallable(() -> new CurrentBackup(session, found, reading)),
+                .zipWhen(reading -> configuration(session, found))
+                .flatMap(both -> Mono.usingWhen(
+                        Mono.fromCallable(() -> new CurrentBackup(session, found, both.getT1(), both.getT2())),
                         backup -> backup.run(began),
                         parts::closeOnFiles));
     }
@@ -222,8 +266,10 @@ public final class OnlineBackup {
         private final SummarizedReading summaries;
         private final ServerPieces pieces;
         private final LastWalOfStandby lastWal;
+        private final FoundConfiguration configuration;
 
-        CurrentBackup(ServerSession session, Site site, BackupResult.Reading way) {
+        CurrentBackup(ServerSession session, Site site, BackupResult.Reading way, FoundConfiguration configuration) {
+            this.configuration = configuration;
             this.session = session;
             this.server = session.server();
             this.node = site.node();
@@ -266,7 +312,10 @@ public final class OnlineBackup {
                     .then(Mono.defer(session::now))
                     .flatMap(startTime -> run.store(
                                     server.currentCluster(),
-                                    pieces.pieces().concatWith(Flux.defer(() -> lastWal.pieces(reading, run))))
+                                    pieces.pieces()
+                                            .concatWith(Flux.defer(() -> lastWal.pieces(reading, run)))
+                                            .concatWith(Flux.defer(() ->
+                                                    configuration.pieces(server.shape(), startTime, run.slots()))))
                             .then(Mono.defer(keys::after))
                             .thenMany(keys.goneMaps())
                             .doOnNext(map -> reading.torn().forget(map))
@@ -282,7 +331,8 @@ public final class OnlineBackup {
                     lastWal.into(OnlineFinalCheck.header(server, run.label(), node, reading, startTime, stopTime)),
                     reading,
                     manifest,
-                    keys.seen());
+                    keys.seen(),
+                    configuration.stored() != null);
         }
 
         /**
@@ -355,7 +405,7 @@ public final class OnlineBackup {
         }
 
         private List<String> warnings() {
-            List<String> warnings = new ArrayList<>(server.notIncluded());
+            List<String> warnings = new ArrayList<>(server.notIncluded(configuration));
             warnings.addAll(reading.notices());
             return warnings.subList(0, Math.min(warnings.size(), BackupPlan.MAX_WARNINGS));
         }

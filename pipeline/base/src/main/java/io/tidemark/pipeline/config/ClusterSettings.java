@@ -3,6 +3,7 @@ package io.tidemark.pipeline.config;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param root the identifier that {@code init} printed, 32 lower-case hex digits; null if none is configured
  * @param node {@code [a-z0-9-]{1,63}}; null for the default, see {@link NodeName}
  * @param connection libpq's keywords or URI, without a password; null if none is configured
- * @param zone the time zone in which schedule and retention count days
+ * @param zone the time zone in which schedule and retention  count days
+ * @param configFiles further files and directories that backups store with the server's configuration
  */
 public record ClusterSettings(
         String name,
@@ -27,7 +29,8 @@ public record ClusterSettings(
         RetentionRules retention,
         RehearsalRules rehearsal,
         ReceiveRules receive,
-        CheckRules check) {
+        CheckRules check,
+        List<Path> configFiles) {
     /** Uses the defaults for schedule and retention. */
     public ClusterSettings(
             String name,
@@ -48,7 +51,8 @@ public record ClusterSettings(
                 RetentionRules.NONE,
                 RehearsalRules.STANDARD,
                 ReceiveRules.STANDARD,
-                CheckRules.STANDARD);
+                CheckRules.STANDARD,
+                List.of());
     }
 
     /** Uses the defaults for pg_tde, schedule and retention. */

@@ -20,9 +20,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Writes the files that do not come from the backup as they are: {@code postgresql.auto.conf}, {@code recovery.signal}, the
@@ -48,10 +50,16 @@ public final class OwnFiles {
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
-        own += SmallConfiguration.of(
-                        plan.request().destination(), plan.survey(), plan.old().files())
-                .size();
-        return own;
+        Set<String> names = new HashSet<>(plan.config().namesAtTop(plan.places().root(), plan.survey()::isAtTop));
+        small(plan).keySet().forEach(path -> names.add(path.name()));
+        return own + names.size();
+    }
+
+    private static Map<FilePath, String> small(RestorePlan plan) {
+        return plan.config().settingsFile() != null
+                ? Map.of()
+                : SmallConfiguration.of(
+                        plan.request().destination(), plan.survey(), plan.old().files());
     }
 
     /**
@@ -61,6 +69,7 @@ public final class OwnFiles {
      * @return what was changed in the configuration, for the user
      */
     public List<String> write() throws IOException {
+        plan.config().write(plan.places().root());
         String heading = "by tidemark restore of backup " + plan.backup() + ", " + UtcTime.format(clock.instant());
         AutoConf.Rewritten conf = AutoConf.rewrite(
                 read(RestoredPaths.AUTO_CONF.under(plan.places().root())), plan.settings(), heading);
@@ -88,9 +97,7 @@ public final class OwnFiles {
         if (!branch.isNone()) {
             root.write(RestoredPaths.BRANCH, branch.content());
         }
-        for (Map.Entry<FilePath, String> file : SmallConfiguration.of(
-                        plan.request().destination(), plan.survey(), plan.old().files())
-                .entrySet()) {
+        for (Map.Entry<FilePath, String> file : small(plan).entrySet()) {
             root.write(file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));
         }
         root.write(

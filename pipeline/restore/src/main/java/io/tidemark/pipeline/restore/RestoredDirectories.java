@@ -123,7 +123,12 @@ final class RestoredDirectories {
             Places.Spot spot = plan.places().spot(entry.getKey());
             Path directory = spot.path().under(spot.base());
             int made = keys == null ? 0 : RestoredKeyFiles.entriesIn(entry.getKey(), keys);
-            requireOnlyOurs(directory, entry.getKey(), plan.survey().entriesIn(entry.getKey()) + made);
+            requireOnlyOurs(
+                    directory,
+                    entry.getKey(),
+                    plan.survey().entriesIn(entry.getKey())
+                            + made
+                            + plan.config().entriesIn(directory));
             at(spot.base()).finishDirectory(directory, entry.getValue().mode());
         }
         for (LinkedDirectory place : plan.places().outside()) {

@@ -147,7 +147,7 @@ final class BackupJson {
                 of(plan.reading()),
                 repositories,
                 of(plan.encryption()),
-                server.notIncluded());
+                plan.notIncluded());
     }
 
     private static Cluster of(Header header) {

@@ -54,7 +54,7 @@ final class BackupReport {
         lines.add(reading(plan.reading()));
         lines.add("  repositories  " + String.join(", ", repositories));
         lines.addAll(EncryptionReport.planned(plan.encryption()));
-        server.notIncluded().forEach(file -> lines.add("  left out      " + Printable.of(file)));
+        plan.notIncluded().forEach(file -> lines.add("  left out      " + Printable.of(file)));
         return lines;
     }
 

@@ -103,7 +103,10 @@ public final class RecoverySheet {
                 "use this one. It creates a new principal key in /PATH/keyring, outside of /PATH/DATA. Back that file up.");
         lines.addAll(command(settings, newPrincipalKey(report, configuration)));
         lines.add("");
-        lines.add("Both make a copy. docs/disaster-recovery.md says how it becomes production again.");
+        lines.add(
+                "Both make a copy. To replace the lost host instead, add --same-cluster --with-config, and give --to the");
+        lines.add("old data directory. On Debian, first remove the empty cluster: pg_dropcluster --stop VERSION main");
+        lines.add("docs/disaster-recovery.md says how the server then archives again.");
         return lines;
     }
 

@@ -32,7 +32,6 @@ import io.tidemark.pipeline.restore.start.StartCommand;
 import io.tidemark.pipeline.restore.start.TimeEstimate;
 import io.tidemark.pipeline.restore.time.TimeReader;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -341,8 +340,7 @@ public final class RestoreCommand implements Verb {
                                 .println(Printable.of("note        " + remark)));
     }
 
-    /** Debian's own commands use the same variable to find the configuration of clusters. */
     private static StartCommand startCommand() {
-        return new StartCommand(Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql")));
+        return new StartCommand(RestoreOptions.debian());
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.cli.restore;
 import io.tidemark.pipeline.cli.text.OptionText;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.inspect.before.UndoneStatement;
+import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -67,6 +68,20 @@ final class RestoreOptions {
             description = "The directory may hold a stopped copy of the same cluster: only what differs is written.")
     boolean delta;
 
+    @Option(
+            names = "--with-config",
+            description =
+                    "Also restore the configuration files that lie outside of the data directory. Nothing is overwritten.")
+    boolean withConfig;
+
+    @Option(
+            names = "--config-dir",
+            paramLabel = "DIR",
+            description =
+                    "With --with-config: where they go. Default: Debian's directory for this cluster, or else the data directory.")
+    @Nullable
+    String configDirectory;
+
     @Mixin
     OldClusterOptions oldCluster = new OldClusterOptions();
 
@@ -104,7 +119,27 @@ final class RestoreOptions {
                         sameCluster || inPlace ? Destination.Lineage.SAME_CLUSTER : Destination.Lineage.COPY,
                         action(),
                         null,
-                        keys.choice())));
+                        keys.choice(),
+                        config(workingDirectory))));
+    }
+
+    private ConfigChoice config(Path workingDirectory) {
+        if (configDirectory != null && !withConfig) {
+            throw new UsageError("--config-dir has no meaning without --with-config");
+        }
+        return new ConfigChoice(
+                withConfig,
+                configDirectory == null
+                        ? null
+                        : OptionText.path("--config-dir", workingDirectory, configDirectory)
+                                .toAbsolutePath()
+                                .normalize(),
+                debian());
+    }
+
+    /** Debian's own commands use the same variable to find the configuration of clusters. */
+    static Path debian() {
+        return Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql"));
     }
 
     /**

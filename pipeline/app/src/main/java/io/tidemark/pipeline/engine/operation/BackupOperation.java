@@ -192,7 +192,8 @@ public final class BackupOperation {
     }
 
     private DirectoryBackup stopped(Path source, Progress progress, String claim) {
-        return new DirectoryBackup(parts(progress, claim), new Node(context.node(cluster, source)));
+        return new DirectoryBackup(
+                parts(progress, claim), new Node(context.node(cluster, source)), cluster.configFiles());
     }
 
     private OnlineBackup.Site place(OnlineServer server) {
@@ -202,7 +203,7 @@ public final class BackupOperation {
                 : configured;
         Path directory = candidate != null && server.isAt(candidate) ? candidate : null;
         boolean hasKeys = directory != null && Files.isReadable(directory.resolve(TdeFiles.DIRECTORY));
-        return new OnlineBackup.Site(node(server), directory, hasKeys ? directory : null);
+        return new OnlineBackup.Site(node(server), directory, hasKeys ? directory : null, cluster.configFiles());
     }
 
     /** The data directory of a server may be on another machine. */

@@ -247,7 +247,8 @@ final class ClusterScheduleTest {
                         RetentionRules.NONE,
                         RehearsalRules.STANDARD,
                         ReceiveRules.STANDARD,
-                        CheckRules.STANDARD),
+                        CheckRules.STANDARD,
+                        List.of()),
                 () -> Duration.ZERO,
                 kind -> due -> {
                     begun.add(kind.command());

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.backup.online;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -166,6 +167,11 @@ public record ConnectedSession(
                         + length + ", true), 'hex')"))
                 .mapNotNull(result -> result.single().text(0))
                 .map(HexFormat.of()::parseHex);
+    }
+
+    @Override
+    public HostFiles files() {
+        return HostFiles.through(sql);
     }
 
     @Override

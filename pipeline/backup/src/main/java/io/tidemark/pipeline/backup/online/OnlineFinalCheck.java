@@ -20,6 +20,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.catalog.manifest.WalPoint;
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
@@ -44,9 +45,12 @@ public final class OnlineFinalCheck implements FinalCheck {
     private final OnlineReading reading;
     private final ServerManifest manifest;
     private final SeenKeys keys;
+    private final boolean hasConfiguration;
     private EntrySort.@Nullable Merge said;
 
-    public OnlineFinalCheck(Header header, OnlineReading reading, ServerManifest manifest, SeenKeys keys) {
+    public OnlineFinalCheck(
+            Header header, OnlineReading reading, ServerManifest manifest, SeenKeys keys, boolean hasConfiguration) {
+        this.hasConfiguration = hasConfiguration;
         this.header = header;
         this.reading = reading;
         this.manifest = manifest;
@@ -140,7 +144,10 @@ public final class OnlineFinalCheck implements FinalCheck {
 
     @Override
     public void require(ManifestLine.Entry entry, Evidence evidence) throws IOException {
-        if (entry instanceof StoredFile && !entry.path().equals(ServerManifest.PATH) && !isOwnWal(entry.path())) {
+        if (entry instanceof StoredFile
+                && !entry.path().equals(ServerManifest.PATH)
+                && !isOwnWal(entry.path())
+                && !(hasConfiguration && entry.path().equals(StoredConfiguration.PATH))) {
             SortedEntry next = nextOfManifest().orElse(null);
             if (next == null || !next.path().equals(entry.path())) {
                 throw new IntegrityFailed("the server sent "

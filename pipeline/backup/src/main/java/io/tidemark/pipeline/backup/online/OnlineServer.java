@@ -6,6 +6,7 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.piece.ClusterShape;
 import io.tidemark.pipeline.backup.piece.FileProgress.Pages;
+import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.source.DataDirectory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
@@ -188,18 +189,18 @@ public record OnlineServer(
     }
 
     /** Returns warnings about configuration files outside the data directory, as on Debian. No base backup contains them. */
-    public List<String> notIncluded() {
+    public List<String> notIncluded(FoundConfiguration found) {
         Path directory = dataDirectory().orElse(null);
         if (directory == null) {
-            return List.of();
+            return found.warnings();
         }
         TreeSet<String> outside = new TreeSet<>(sourceFiles);
         for (String name : List.of("config_file", "hba_file", "ident_file", "hosts_file")) {
             setting(name).ifPresent(outside::add);
         }
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(found.warnings());
         for (String file : outside) {
-            if (!Path.of(file).startsWith(directory)) {
+            if (!Path.of(file).startsWith(directory) && !found.knows(Path.of(file))) {
                 lines.add(file + " is outside the data directory and is not included");
             }
         }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.backup.online;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.postgres.BaseBackupCommand;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
@@ -57,6 +58,11 @@ public interface ServerSession {
 
     /** Returns in a few words why WAL may not arrive. */
     Mono<String> archiver();
+
+    /** Returns the files on the server's host, as far as the role may read them. Blocks. */
+    default HostFiles files() {
+        return HostFiles.NONE;
+    }
 
     Mono<Void> close();
 }

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.backup.piece.FileStat;
 import io.tidemark.pipeline.backup.piece.FinalCheck;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.SourceFailure;
+import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.tde.SeenKeys;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Footer;
@@ -12,6 +13,7 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredDirectory;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +21,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Compares a backup with its stopped directory: no entry was changed, no server ran, and all planned files are there. */
-public record StoppedFinalCheck(BackupSource source, BackupPlan plan) implements FinalCheck {
+public record StoppedFinalCheck(BackupSource source, BackupPlan plan, FoundConfiguration configuration)
+        implements FinalCheck {
     @Override
     public Header header() {
         return plan.header();
@@ -43,6 +46,9 @@ public record StoppedFinalCheck(BackupSource source, BackupPlan plan) implements
 
     @Override
     public void require(ManifestLine.Entry entry, Evidence evidence) {
+        if (configuration.stored() != null && entry.path().equals(StoredConfiguration.PATH)) {
+            return;
+        }
         try {
             requireSame(entry, evidence);
         } catch (IOException e) {
@@ -57,7 +63,8 @@ public record StoppedFinalCheck(BackupSource source, BackupPlan plan) implements
         } catch (IOException e) {
             throw SourceFailure.ofSource(e);
         }
-        if (footer.files() != plan.files() || footer.bytes() != plan.bytes()) {
+        if (footer.files() != plan.files() + (configuration.stored() == null ? 0 : 1)
+                || footer.bytes() != plan.bytes() + configuration.bytes()) {
             throw new RefusedForSafety(source.directory().root() + " had " + plan.files() + " files of " + plan.bytes()
                     + " bytes when the backup began, and " + footer.files() + " of " + footer.bytes()
                     + " when it was read: the directory is not stopped");

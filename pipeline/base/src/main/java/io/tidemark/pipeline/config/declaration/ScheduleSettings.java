@@ -3,6 +3,7 @@ package io.tidemark.pipeline.config.declaration;
 import io.tidemark.pipeline.config.CronExpression;
 import io.tidemark.pipeline.config.ScheduleRules.Preferred;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,14 @@ public final class ScheduleSettings {
                     + " backup should have begun; without a schedule it warns after 36 hours.",
             "8d");
 
+    public static final Setting<Path> CONFIG_FILES = new Setting<>(
+            "cluster.*.backup.config-files.#",
+            new SettingType.AbsolutePath(),
+            null,
+            Disclosure.OPEN,
+            "A file or a directory on the server's host that each backup stores with the server's configuration, such as a TLS key. Without this setting, no private key and no key ring outside of the data directory is stored.",
+            "/etc/ssl/private/db.key");
+
     private static final Setting<CronExpression> VERIFY = new Setting<>(
             "cluster.*.verify.schedule",
             new CronText(),
@@ -72,7 +81,7 @@ public final class ScheduleSettings {
 
     /** Sorted by command, because the settings of one command must stand together in a configuration file. */
     static final List<Setting<?>> ALL = Stream.<List<? extends Setting<?>>>of(
-                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE),
+                    List.of(NORMAL, FULL, RANDOM_DELAY, PREFERRED, MAX_AGE, CONFIG_FILES),
                     JOBS,
                     RehearsalSettings.OTHERS,
                     ReceiveSettings.ALL,

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.config.reading;
 
-import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.ArchivePushSettings;
 import io.tidemark.pipeline.config.BackupDefaults;
@@ -33,7 +32,6 @@ import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -152,19 +150,21 @@ final class ConfigurationBuilder {
                         values.required(ReceiveSettings.SLOT, name),
                         values.required(ReceiveSettings.SYNCHRONOUS, name),
                         values.required(ReceiveSettings.INTERVAL, name)),
-                new CheckRules(silenced(name), values.orNull(CheckSettings.MAX_KEY_AGE, name)));
+                new CheckRules(
+                        Set.copyOf(listed(CheckSettings.SILENCE, name)),
+                        values.orNull(CheckSettings.MAX_KEY_AGE, name)),
+                listed(ScheduleSettings.CONFIG_FILES, name));
     }
 
-    private Set<Advice> silenced(String cluster) {
-        String group = CheckSettings.SILENCE.key(cluster, "");
-        Set<Advice> found = new HashSet<>();
+    private <T> List<T> listed(Setting<T> setting, String cluster) {
+        String group = setting.key(cluster, "");
+        List<T> found = new ArrayList<>();
         for (String key : values.keys()) {
             if (key.startsWith(group)) {
-                values.value(CheckSettings.SILENCE, cluster, key.substring(group.length()))
-                        .ifPresent(found::add);
+                values.value(setting, cluster, key.substring(group.length())).ifPresent(found::add);
             }
         }
-        return found;
+        return List.copyOf(found);
     }
 
     private Map<String, CronExpression> jobs(String cluster) {

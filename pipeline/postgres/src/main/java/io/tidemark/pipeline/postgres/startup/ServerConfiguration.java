@@ -112,7 +112,8 @@ public final class ServerConfiguration {
         if (!copied(matcher.group(1)).isEmpty()) {
             faults.add(new Fault(where, "the name of the setting" + copied(matcher.group(1)), "retype the line"));
         } else if (name.equals("include") || name.equals("include_if_exists") || name.equals("include_dir")) {
-            include(file.resolveSibling(value).normalize(), name, where);
+            String named = new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+            include(file.resolveSibling(named).normalize(), name, where);
         } else {
             entries.add(new Entry(where, name, value));
         }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.restore.tde.EncryptedFiles;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -58,6 +60,7 @@ public final class ManifestSurvey {
     private final List<ManifestLine.StoredFile> uncaptured = new ArrayList<>();
 
     private final Set<FilePath> notWanted = new HashSet<>();
+    private ManifestLine.@Nullable StoredFile storedConfiguration;
     private int entriesAtTop;
     private long files;
     private long bytes;
@@ -147,6 +150,11 @@ public final class ManifestSurvey {
     /** The files that a server without further configuration needs to start, as far as the backup has them. */
     public Set<FilePath> configurationNames() {
         return configurationNames;
+    }
+
+    /** The file with the server's configuration; empty if the backup has none. */
+    public Optional<ManifestLine.StoredFile> storedConfiguration() {
+        return Optional.ofNullable(storedConfiguration);
     }
 
     /** The links that the origin had in place of these files, with their targets. */
@@ -257,6 +265,10 @@ public final class ManifestSurvey {
     private void entry(ManifestLine.Entry entry) {
         FilePath path = entry.path();
         if (isReplaced(entry)) {
+            return;
+        }
+        if (entry instanceof ManifestLine.StoredFile file && path.equals(StoredConfiguration.PATH)) {
+            storedConfiguration = file;
             return;
         }
         if (entry instanceof ManifestLine.StoredLink link && isConfiguration(path)) {

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
@@ -48,7 +49,8 @@ public final class RestoredPaths {
             ChosenBranch.FILE,
             RestoreMarker.NAME,
             RestoredTablespaces.FILE,
-            ProvidedWal.FILE);
+            ProvidedWal.FILE,
+            StoredConfiguration.NAME);
 
     private RestoredPaths() {}
 

@@ -57,7 +57,7 @@ public final class TargetChoice {
         if (asked != null) {
             TimelinePath path = timelines.path(asked).orElseThrow(() -> model.missingHistory(asked));
             return newestOn(path)
-                    .map(backup -> new Choice(backup, path, "as asked"))
+                    .map(backup -> new Choice(backup, path, "chosen for this target"))
                     .orElseThrow(() -> noBackup(List.of(path)));
         }
         Choice choice = switch (goal.follow()) {

@@ -8,12 +8,15 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
+import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.directory.InterruptedRestore;
+import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.TablespaceMap;
 import io.tidemark.pipeline.restore.directory.TargetDirectory;
 import io.tidemark.pipeline.restore.draft.DamageDetour;
@@ -130,8 +133,11 @@ public final class PlanCompletion {
                 "cannot look at '" + request.destination().directory() + "': " + SystemWords.of(why), why);
     }
 
-    private Contents contents(Draft draft, ManifestSurvey survey) {
+    private Contents contents(Draft draft, ManifestSurvey survey) throws IOException {
         SmallFiles small = new SmallFiles(draft, survey, cpu);
+        ConfigurationPlan config = small.planConfiguration(
+                request.destination(),
+                TargetDirectory.resolved(request.destination().directory()));
         ReplayedSettings settings = new ReplayedSettings(draft);
         ReplayedSettings.Found replayed = settings.find(small.control());
         KeyPlanning.Outcome tde =
@@ -150,6 +156,7 @@ public final class PlanCompletion {
         }
         return new Contents(
                 survey,
+                config,
                 tde,
                 read.getT1().orElse(null),
                 read.getT2(),
@@ -205,7 +212,8 @@ public final class PlanCompletion {
                     + draft.source().name()
                     + "\": when the other repositories are back, fill each with tidemark copy --to NAME");
         }
-        notes.addAll(PlanNotes.of(request, draft, survey, start, old.files()));
+        requireNotKept(contents.config(), root, old.files());
+        notes.addAll(PlanNotes.of(request, draft, survey, start, old.files(), contents.config()));
         notes.addAll(old.notes(request.destination(), start, root));
         server.complete(restoreCommand, repositories, root, wal, notes);
         return new RestorePlan(
@@ -219,7 +227,19 @@ public final class PlanCompletion {
                 server.notes(),
                 contents.tde().keys(),
                 contents.databases(),
-                old);
+                old,
+                contents.config());
+    }
+
+    private static void requireNotKept(ConfigurationPlan config, Path root, KeptFiles kept) {
+        for (Path file : config.files().keySet()) {
+            if (file.startsWith(root)
+                    && kept.covers(FilePath.of(root.relativize(file).toString()))) {
+                throw new RefusedForSafety(
+                        "--with-config: '" + file + "' stays as the old cluster has it, and is not overwritten",
+                        "leave --with-config out");
+            }
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.event.Plural;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.directory.KeptFiles;
 import io.tidemark.pipeline.restore.directory.SmallConfiguration;
 import io.tidemark.pipeline.restore.draft.Draft;
@@ -45,7 +46,12 @@ final class PlanNotes {
     }
 
     static List<String> of(
-            RestoreRequest request, Draft draft, ManifestSurvey survey, DirectoryState start, KeptFiles kept) {
+            RestoreRequest request,
+            Draft draft,
+            ManifestSurvey survey,
+            DirectoryState start,
+            KeptFiles kept,
+            ConfigurationPlan config) {
         List<String> notes = new ArrayList<>();
         Header backup = draft.backup();
         if (start == DirectoryState.INTERRUPTED) {
@@ -62,7 +68,9 @@ final class PlanNotes {
                     + ": " + String.join("; ", survey.damaged()));
         }
         List<String> leftOut = survey.leftOut().stream()
-                .filter(path -> !kept.covers(path))
+                .filter(path -> !kept.covers(path)
+                        && (config.settingsFile() == null
+                                || !survey.configurationLinks().containsKey(path)))
                 .map(Object::toString)
                 .toList();
         if (!leftOut.isEmpty()) {
@@ -77,10 +85,15 @@ final class PlanNotes {
                     "the backup is of a stopped directory and has no backup_label: PostgreSQL starts from pg_control's checkpoint "
                             + "and replays the archive from there");
         }
-        if (!SmallConfiguration.of(request.destination(), survey, kept).isEmpty()) {
+        notes.addAll(config.notes());
+        if (config.settingsFile() == null
+                && !SmallConfiguration.of(request.destination(), survey, kept).isEmpty()) {
             notes.add(
                     "the backup has no postgresql.conf, because the origin keeps it outside of its data directory: the copy gets a"
-                            + " small one with default settings, and a pg_hba.conf for connections from this host");
+                            + " small one with default settings, and a pg_hba.conf for connections from this host"
+                            + (survey.storedConfiguration().isPresent()
+                                    ? "; --with-config gives it the origin's"
+                                    : ""));
         }
         notes.addAll(aboutTarget(request, draft));
         notes.addAll(aboutAction(request));

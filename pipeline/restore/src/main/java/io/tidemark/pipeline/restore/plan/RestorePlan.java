@@ -6,6 +6,7 @@ import io.tidemark.crypto.tde.keys.InternalKey;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.event.Progress;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
@@ -52,7 +53,8 @@ public record RestorePlan(
         List<String> notes,
         @Nullable PlannedKeys keys,
         DatabaseChoice databases,
-        ReplacedCluster old) {
+        ReplacedCluster old,
+        ConfigurationPlan config) {
     private static final long STORED_BYTES_OF_STEP = 512 << 10;
 
     public RestorePlan {
@@ -65,7 +67,7 @@ public record RestorePlan(
     public RestorePlan withNotes(List<String> first) {
         List<String> all = Stream.concat(first.stream(), notes.stream()).toList();
         return new RestorePlan(
-                request, draft, survey, places, start, repositories, settings, all, keys, databases, old);
+                request, draft, survey, places, start, repositories, settings, all, keys, databases, old, config);
     }
 
     /**
@@ -89,6 +91,11 @@ public record RestorePlan(
     /** The repository that the backup is read from. */
     public RestoreSource source() {
         return draft.source();
+    }
+
+    /** Returns the {@code postgresql.conf} that the restore writes outside of the data directory. */
+    public Optional<Path> configurationElsewhere() {
+        return Optional.ofNullable(config.settingsFile()).filter(file -> !file.startsWith(places.root()));
     }
 
     public BackupLabel backup() {
@@ -122,7 +129,8 @@ public record RestorePlan(
 
     /** Returns whether the restored directory has a {@code postgresql.conf}. Every copy gets one. */
     public boolean hasConfiguration() {
-        return request.destination().lineage() == Destination.Lineage.COPY
+        return config.settingsFile() != null
+                || request.destination().lineage() == Destination.Lineage.COPY
                 || survey.configurationNames().contains(RestoredPaths.CONF)
                 || old.files().has(RestoredPaths.CONF);
     }

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.request.ConfigChoice;
 import io.tidemark.pipeline.restore.request.Destination;
 import io.tidemark.pipeline.restore.request.KeyChoice;
 import io.tidemark.pipeline.restore.request.RecoveryGoal;
@@ -75,6 +76,13 @@ final class SameCommand {
         request.goal().databases().forEach(name -> words.addAll(List.of("--database", name)));
         request.goal().branches().forEach(branch -> words.addAll(List.of("--branch", branch.toString())));
         words.addAll(keys(request.destination().keys()));
+        ConfigChoice config = request.destination().config();
+        if (config.isWanted()) {
+            words.add("--with-config");
+        }
+        if (config.directory() != null) {
+            words.addAll(List.of("--config-dir", config.directory().toString()));
+        }
         if (request.destination().old().walFrom() != null) {
             words.addAll(
                     List.of("--wal-from", request.destination().old().walFrom().toString()));

@@ -3,6 +3,8 @@ package io.tidemark.pipeline.restore.plan;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
+import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedSettings;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
@@ -24,12 +26,24 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects how the restored server is configured, and what the user should know before the restore begins. One use.
  */
 final class ServerPlan {
+
+    private static final Set<String> FOR_RECOVERY_ONLY = Set.of(
+            "max_connections",
+            "max_worker_processes",
+            "max_wal_senders",
+            "max_prepared_transactions",
+            "max_locks_per_transaction",
+            "recovery_prefetch",
+            "ignore_invalid_pages",
+            "wal_recycle");
 
     private final RestoreRequest request;
     private final Draft draft;
@@ -70,6 +84,7 @@ final class ServerPlan {
      */
     record Contents(
             ManifestSurvey survey,
+            ConfigurationPlan config,
             KeyPlanning.Outcome tde,
             @Nullable List<String> configuration,
             DatabaseChoice databases,
@@ -106,7 +121,7 @@ final class ServerPlan {
         // this place may be replayed too.
         RaisedSettings raised = RaisedSettings.of(
                 contents.replayed().orHigherIn(OldDirectory.clustersAt(request.destination(), root), wal.needed()),
-                contents.knownConfiguration());
+                withThatOfHost(root));
         settings.addAll(raised.settings());
         notes.addAll(raised.notes());
         SummarizerSetting summarizer =
@@ -124,6 +139,32 @@ final class ServerPlan {
         addCopy();
         if (restoreCommand.readsEarlierState()) {
             keepFromArchiving();
+        }
+        noteWhatStays();
+    }
+
+    /** Debian's configuration may have survived the data directory. */
+    private List<String> withThatOfHost(Path root) throws IOException {
+        List<String> all = new ArrayList<>(contents.knownConfiguration());
+        if (contents.config().settings() == null) {
+            ConfigurationPlanner.onThisHost(request.destination(), root).ifPresent(settings -> all.add(0, settings));
+        }
+        return all;
+    }
+
+    /** A line in {@code postgresql.auto.conf} wins over all other files, for good. */
+    private void noteWhatStays() {
+        List<String> names = settings.stream()
+                .map(ServerSetting::name)
+                .filter(FOR_RECOVERY_ONLY::contains)
+                .distinct()
+                .toList();
+        if (!names.isEmpty() && request.destination().lineage() == Destination.Lineage.SAME_CLUSTER) {
+            notes.add(
+                    "only recovery needs these settings in postgresql.auto.conf, where they hide those of all other files. When the server is promoted, run: "
+                            + names.stream()
+                                    .map(name -> "ALTER SYSTEM RESET " + name + ";")
+                                    .collect(Collectors.joining(" ")));
         }
     }
 

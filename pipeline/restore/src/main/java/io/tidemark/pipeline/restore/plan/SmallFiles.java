@@ -1,17 +1,28 @@
 package io.tidemark.pipeline.restore.plan;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 import static io.tidemark.sinks.InTurn.inTurn;
 
+import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import io.tidemark.pipeline.catalog.pack.StoredText;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
+import io.tidemark.pipeline.restore.config.ConfigurationPlanner;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.draft.ReplayedDatabases;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
+import io.tidemark.pipeline.restore.files.RestoredPaths;
+import io.tidemark.pipeline.restore.request.Destination;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,6 +34,7 @@ final class SmallFiles {
     private final ManifestSurvey survey;
     private final Scheduler cpu;
     private volatile @Nullable DatabaseNames names;
+    private volatile @Nullable String settings;
 
     SmallFiles(Draft draft, ManifestSurvey survey, Scheduler cpu) {
         this.draft = draft;
@@ -35,8 +47,42 @@ final class SmallFiles {
      */
     Mono<List<String>> configuration() {
         return Flux.fromIterable(survey.configuration())
-                .transform(inTurn(text()::read))
+                .transform(inTurn(file -> file.path().equals(RestoredPaths.CONF) && settings != null
+                        ? Mono.<String>empty()
+                        : text().read(file)))
+                .startWith(Mono.justOrEmpty(settings))
                 .collectList();
+    }
+
+    /**
+     * Plans the configuration files. From then on, {@link #configuration} also has what they include. Blocks.
+     *
+     * @param root the data directory
+     */
+    ConfigurationPlan planConfiguration(Destination destination, Path root) throws IOException {
+        Function<FilePath, Mono<String>> reading = path -> Flux.fromIterable(survey.configuration())
+                .filter(file -> file.path().equals(path))
+                .next()
+                .flatMap(text()::read);
+        var read = awaitOptional(Mono.zip(
+                                Mono.justOrEmpty(survey.storedConfiguration())
+                                        .flatMap(text()::bytes)
+                                        .map(StoredConfiguration::parse)
+                                        .singleOptional(),
+                                reading.apply(RestoredPaths.CONF).singleOptional(),
+                                destination.config().isWanted()
+                                        ? reading.apply(RestoredPaths.AUTO_CONF).defaultIfEmpty("")
+                                        : Mono.just(""))
+                        // The restore then reads all files from another repository, or fails itself.
+                        .onErrorComplete(why -> !destination.config().isWanted() && Unreadable.isFromRepository(why)))
+                .orElse(null);
+        if (read == null) {
+            return ConfigurationPlan.none(root);
+        }
+        ConfigurationPlan plan = new ConfigurationPlanner(destination, root, survey)
+                .plan(read.getT1().orElse(null), read.getT2().orElse(null), read.getT3());
+        settings = plan.settings();
+        return plan;
     }
 
     /** Emits {@code pg_control} as the backup has it. */

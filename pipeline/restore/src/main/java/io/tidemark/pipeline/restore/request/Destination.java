@@ -23,7 +23,8 @@ public record Destination(
         Lineage lineage,
         Action action,
         @Nullable Standby standby,
-        KeyChoice keys) {
+        KeyChoice keys,
+        ConfigChoice config) {
     /** The key of {@code pg_wal} in {@link #locations}. A base backup does not say whether {@code pg_wal} lay elsewhere on the origin. */
     public static final Path WAL = Path.of("pg_wal");
 
@@ -76,6 +77,18 @@ public record Destination(
         locations = Map.copyOf(locations);
     }
 
+    public Destination(
+            Path directory,
+            Map<Path, Path> locations,
+            Onto onto,
+            OldCluster old,
+            Lineage lineage,
+            Action action,
+            @Nullable Standby standby,
+            KeyChoice keys) {
+        this(directory, locations, onto, old, lineage, action, standby, keys, ConfigChoice.NOT_WANTED);
+    }
+
     /** Returns the defaults of the command line: a copy in an empty directory, which is promoted at the target. */
     public static Destination copy(Path directory) {
         return new Destination(
@@ -99,15 +112,20 @@ public record Destination(
                 Lineage.COPY,
                 Action.PROMOTE,
                 null,
-                keys);
+                keys,
+                new ConfigChoice(/* isWanted= */ true, null, config.debian()));
     }
 
     Destination asStandby(Standby following) {
-        return new Destination(directory, locations, onto, old, Lineage.SAME_CLUSTER, action, following, keys);
+        return new Destination(directory, locations, onto, old, Lineage.SAME_CLUSTER, action, following, keys, config);
     }
 
     Destination withAction(Action other) {
-        return new Destination(directory, locations, onto, old, lineage, other, standby, keys);
+        return new Destination(directory, locations, onto, old, lineage, other, standby, keys, config);
+    }
+
+    public Destination with(ConfigChoice other) {
+        return new Destination(directory, locations, onto, old, lineage, action, standby, keys, other);
     }
 
     /** Returns whether this is the copy of a scratch server. */
@@ -116,7 +134,7 @@ public record Destination(
     }
 
     public Destination withKeys(KeyChoice other) {
-        return new Destination(directory, locations, onto, old, lineage, action, standby, other);
+        return new Destination(directory, locations, onto, old, lineage, action, standby, other, config);
     }
 
     /** Returns whether recovery may replay WAL that lies in the old cluster and not in the repository. */

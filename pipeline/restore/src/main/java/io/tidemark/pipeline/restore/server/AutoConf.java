@@ -108,8 +108,8 @@ public final class AutoConf {
                 : quoted.replace("''", "'").replaceAll("\\\\(.)", "$1");
     }
 
-    // PostgreSQL ignores the case of names, and "=" may be left out
-    static String name(String line) {
+    /** Returns the name that a line sets, in lower case; empty if it sets none. PostgreSQL lets "=" be left out. */
+    public static String name(String line) {
         Matcher matcher = NAME.matcher(line);
         return matcher.matches() ? matcher.group(1).toLowerCase(Locale.ROOT) : "";
     }

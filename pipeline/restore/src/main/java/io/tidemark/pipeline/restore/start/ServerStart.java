@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code restore --start}: starts the restored server with its own configuration, and waits for its target. */
@@ -124,7 +125,10 @@ public final class ServerStart {
                 throw new UsageError(
                         "--port has no meaning here: '" + data + "' is started by " + String.join(" ", debian.get()));
             }
-            return debian.get();
+            return log == null
+                    ? debian.get()
+                    : Stream.concat(debian.get().stream(), Stream.of("--", "-l", log.toString()))
+                            .toList();
         }
         // A data_directory in the restored configuration would lead to the origin.
         if (program == null) {
@@ -141,6 +145,7 @@ public final class ServerStart {
             // The address in the configuration is that of the node that took the backup.
             words.addAll(List.of("-c", "listen_addresses=127.0.0.1"));
         }
+        plan.configurationElsewhere().ifPresent(file -> words.addAll(List.of("-c", "config_file=" + file)));
         if (!plan.hasConfiguration()) {
             String file = StartCommand.usedBefore(data)
                     .orElseThrow(() -> new UsageError(
@@ -169,7 +174,10 @@ public final class ServerStart {
         if (stay == Stay.UNTIL_PROMOTED) {
             watch.shutDown(started.get());
         }
-        return new Started(recovered, Integer.parseInt(number), file);
+        return new Started(
+                recovered,
+                Integer.parseInt(number),
+                log == null ? command.debianLog(plan.directory()).orElse(file) : file);
     }
 
     private static Optional<Lsn> paused(ServerProcess server, Access access) {

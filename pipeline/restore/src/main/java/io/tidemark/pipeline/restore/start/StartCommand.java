@@ -1,16 +1,16 @@
 package io.tidemark.pipeline.restore.start;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.host.ShellWord;
+import io.tidemark.pipeline.restore.config.DebianClusters;
 import io.tidemark.pipeline.restore.directory.RenamedCluster;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.request.Destination;
-import io.tidemark.pipeline.restore.server.AutoConf;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -36,58 +36,41 @@ public record StartCommand(Path clusters) {
         }
         String start =
                 program(plan.draft().backup().cluster().postgres()) + " start -D " + ShellWord.of(data.toString());
-        if (plan.request().destination().lineage() == Destination.Lineage.COPY) {
+        boolean isCopy = plan.request().destination().lineage() == Destination.Lineage.COPY;
+        if (plan.configurationElsewhere().isPresent()) {
+            return start + " -o "
+                    + ShellWord.of((isCopy ? "-p 5433 " : "")
+                            + option(plan.configurationElsewhere().orElseThrow().toString()));
+        }
+        if (isCopy) {
             return start + " -o '-p 5433'";
         }
         if (Files.exists(data.resolve("postgresql.conf"))) {
             return start;
         }
         String configuration = usedBefore(data).orElse("/PATH/TO/postgresql.conf");
-        // pg_ctl gives these options to a shell
-        return start + " -o "
-                + ShellWord.of("-c config_file=" + ShellWord.of(configuration).replace('\'', '"'));
+        return start + " -o " + ShellWord.of(option(configuration));
     }
 
-    /**
-     * Returns Debian's command if Debian manages this cluster. A cluster of Debian's is a directory with a {@code
-     * postgresql.conf} that names the data directory. Source: postgresql-common, {@code PgCommon.pm}.
-     */
+    /** pg_ctl gives its options to a shell. */
+    private static String option(String configuration) {
+        return "-c config_file=" + ShellWord.of(configuration).replace('\'', '"');
+    }
+
+    /** Returns Debian's command if Debian manages this cluster. */
     public Optional<List<String>> debian(Path data) {
-        for (Path version : entries(clusters)) {
-            for (Path cluster : entries(version)) {
-                Path configuration = cluster.resolve("postgresql.conf");
-                if (Files.isReadable(configuration) && isFor(configuration, data)) {
-                    return Optional.of(List.of(
-                            "pg_ctlcluster",
-                            version.getFileName().toString(),
-                            cluster.getFileName().toString(),
-                            "start"));
-                }
-            }
-        }
-        return Optional.empty();
+        return new DebianClusters(clusters)
+                .of(data)
+                .map(cluster -> List.of(
+                        "pg_ctlcluster",
+                        requireNonNull(cluster.getParent()).getFileName().toString(),
+                        cluster.getFileName().toString(),
+                        "start"));
     }
 
-    private static boolean isFor(Path configuration, Path data) {
-        try {
-            String text = Files.readString(configuration, StandardCharsets.ISO_8859_1);
-            Optional<String> named =
-                    AutoConf.line("data_directory", List.of(text)).map(AutoConf::value);
-            return named.isPresent() && Files.isSameFile(Path.of(named.get()), data);
-        } catch (IOException | IllegalArgumentException e) {
-            return false;
-        }
-    }
-
-    private static List<Path> entries(Path directory) {
-        List<Path> entries = new ArrayList<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
-            all.forEach(entries::add);
-        } catch (IOException e) {
-            return List.of();
-        }
-        entries.sort(null);
-        return entries;
+    /** Returns where the output of the server goes if Debian's command starts it. */
+    Optional<Path> debianLog(Path data) {
+        return new DebianClusters(clusters).of(data).map(DebianClusters::logOf);
     }
 
     /**

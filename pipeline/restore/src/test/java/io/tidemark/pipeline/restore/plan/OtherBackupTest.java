@@ -14,6 +14,7 @@ import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.RandomContent;
 import io.tidemark.pipeline.restore.Running;
 import io.tidemark.pipeline.restore.Sources;
+import io.tidemark.pipeline.restore.config.ConfigurationPlan;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
@@ -167,7 +168,8 @@ final class OtherBackupTest {
                 plan.notes(),
                 plan.keys(),
                 plan.databases(),
-                plan.old());
+                plan.old(),
+                ConfigurationPlan.none(Path.of("/")));
     }
 
     private void restored(RestoreRequest request, ObjectStore through) {

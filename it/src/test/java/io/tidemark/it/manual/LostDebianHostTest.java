@@ -1,0 +1,128 @@
+package io.tidemark.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A cluster of Debian's own tools loses its data directory and its directory in {@code /etc}. */
+@ExtendWith(TestEnvironment.Provided.class)
+final class LostDebianHostTest {
+    private static final String SETTINGS =
+            "SELECT name || '=' || setting FROM pg_settings WHERE name !~ '^(recovery_|restore_command)' ORDER BY name";
+
+    private Programs programs;
+    private Path root;
+
+    @Test
+    void stepsOfTheSheet_bringBackSettingsLoginsAndArchiving(TestEnvironment environment) throws IOException {
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/pg_createcluster")),
+                "needs: pg_createcluster, of Debian's package postgresql");
+        root = environment.scratch().given(environment.nextName());
+        programs = environment
+                .programs()
+                .with(Map.of(
+                        "PATH",
+                        environment.product().launcher().getParent() + ":/usr/bin:/bin",
+                        "HOME",
+                        root.toString(),
+                        "PGHOST",
+                        root.toString(),
+                        "PGPORT",
+                        "53099",
+                        "PGDATABASE",
+                        "postgres",
+                        "PG_CLUSTER_CONF_ROOT",
+                        root + "/etc",
+                        "TIDEMARK_CONFIG",
+                        root + "/tidemark.yaml"));
+        String version = sh("ls /usr/lib/postgresql/*/bin/postgres | cut -d/ -f5 | sort -n | tail -1")
+                .strip();
+        String cluster = version + " main";
+        String data = root + "/lib/" + version + "/main";
+        String etc = root + "/etc/" + version + "/main";
+        try {
+            create(cluster, data, etc, environment.product().launcher());
+            String settings = sh("psql -XAt -c \"" + SETTINGS + "\"");
+            assertThat(sh("tidemark backup 2>&1")).doesNotContain("not included");
+            sh("psql -X -c 'INSERT INTO t VALUES (2)'");
+            archive();
+            sh("tidemark rehearse --scratch . --amcheck off --sql 'SELECT count(*) >= 0 FROM pg_stat_statements'");
+
+            // Debian's own directory for logs is closed to the user of this test.
+            sh("pg_ctlcluster %s stop && rm -r lib etc/* && mkdir -p %s lib/%s && ln -s $HOME/server.log %2$s/log"
+                    .formatted(cluster, etc, version));
+            String said = sh("tidemark restore --to " + data + " --same-cluster --with-config --start");
+
+            assertThat(said)
+                    .contains("its output goes to " + etc + "/log")
+                    .doesNotContain("ALTER SYSTEM RESET max_connections");
+            assertThat(sh("pg_lsclusters")).contains("online", data);
+            assertThat(sh("psql -XAt -c \"" + SETTINGS + "\"")).isEqualTo(settings);
+            assertThat(
+                            sh(
+                                    "PGPASSWORD=right psql -XAt -U app -c 'INSERT INTO t VALUES (3)' -c 'SELECT count(*) FROM t'"))
+                    .contains("3\n");
+            sh("! PGPASSWORD=wrong psql -X -U app -c SELECT");
+            archive();
+
+            sh("pg_ctlcluster " + cluster + " stop && tidemark restore --in-place --start");
+            assertThat(sh("psql -XAt -c 'SELECT count(*) FROM t'")).isEqualTo("3\n");
+            assertThat(Path.of(data, "postgresql.auto.conf")).content().doesNotContain("max_connections");
+        } finally {
+            programs.run(
+                    List.of("sh", "-c", "pg_ctlcluster " + cluster + " stop -m immediate"),
+                    root,
+                    Duration.ofMinutes(1));
+        }
+    }
+
+    private void create(String cluster, String data, String etc, Path launcher) {
+        sh("""
+                mkdir etc repository && (umask 077 && head -c 32 /dev/urandom > box.key)
+                pg_createcluster %1$s -d %2$s -s $HOME -l $HOME/server.log -p 53099 -- -k -N
+                cat > tidemark.yaml <<END
+                cluster: { main: { data-directory: %2$s, connection: "host=$HOME port=53099 dbname=postgres user=$(id -un)" } }
+                repository: { local: { directory: $HOME/repository } }
+                keys: { memory: $HOME/state, provider: { box: { file: $HOME/box.key } }, recipients: [ { provider: box } ] }
+                daemon: { start: never }
+                backup: { checkpoint: fast }
+                END
+                cat > %3$s/conf.d/site.conf <<END
+                listen_addresses = ''
+                ssl = off
+                max_connections = 150
+                shared_preload_libraries = 'pg_stat_statements'
+                archive_mode = on
+                archive_command = '%4$s --config $HOME/tidemark.yaml archive-push %%p'
+                END
+                sed -i '1i local all app scram-sha-256' %3$s/pg_hba.conf
+                tidemark init --without-recovery-key
+                pg_ctlcluster %1$s start
+                psql -X -c "CREATE EXTENSION pg_stat_statements; CREATE ROLE app LOGIN PASSWORD 'right'; CREATE TABLE t AS SELECT 1 AS n; GRANT ALL ON t TO app"
+                """.formatted(cluster, data, etc, launcher));
+    }
+
+    private void archive() {
+        sh("""
+                last=$(psql -XAt -c 'SELECT pg_walfile_name(pg_switch_wal())')
+                until [ "$(psql -XAt -c "SELECT last_archived_wal >= '$last' FROM pg_stat_archiver")" = t ]; do sleep 0.2; done
+                """);
+    }
+
+    private String sh(String script) {
+        Programs.Outcome outcome = programs.run(List.of("sh", "-ec", script), root, Duration.ofMinutes(5));
+        assertThat(outcome.exit()).as(script + "\n" + outcome.said()).isZero();
+        return outcome.output();
+    }
+}

@@ -1,0 +1,70 @@
+package io.tidemark.pipeline.restore.config;
+
+import io.tidemark.pipeline.catalog.server.StoredConfiguration.Member;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a restore does about the configuration files of its server. Secret, because it has their content.
+ *
+ * @param base the directory that all files outside of the data directory lie in or below
+ * @param files what is written, by the new paths
+ * @param settings the text of {@code postgresql.conf} with all that it includes, as far as that is known; null if only the files in the
+ *     data directory count
+ * @param settingsFile the restored server's {@code postgresql.conf}; null if the restore does not write one
+ */
+public record ConfigurationPlan(
+        Path base,
+        SortedMap<Path, Member> files,
+        SortedSet<Path> directories,
+        @Nullable String settings,
+        @Nullable Path settingsFile,
+        List<String> notes) {
+    /** Returns a plan that writes nothing. */
+    public static ConfigurationPlan none(Path root) {
+        return new ConfigurationPlan(root, new TreeMap<>(), new TreeSet<>(), null, null, List.of());
+    }
+
+    /** Returns the names in the data directory that come from this plan alone. */
+    public Set<String> namesAtTop(Path root, Predicate<String> isInBackup) {
+        return Stream.concat(files.keySet().stream(), directories.stream())
+                .filter(path -> path.startsWith(root) && !path.equals(root))
+                .map(path -> root.relativize(path).getName(0).toString())
+                .filter(isInBackup.negate())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns how many entries a directory of the backup gets from this plan alone. */
+    public int entriesIn(Path directory) {
+        return (int) files.values().stream()
+                .filter(file ->
+                        !file.isInBackup() && directory.equals(file.path().getParent()))
+                .count();
+    }
+
+    /** Writes the files, and makes them durable. Blocks. */
+    public void write(Path root) throws IOException {
+        ConfigWriter writer = new ConfigWriter(root, base);
+        for (Path directory : directories) {
+            writer.makeDirectory(directory);
+        }
+        for (Member file : files.values()) {
+            writer.write(file);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "ConfigurationPlan" + files.keySet();
+    }
+}

@@ -1,0 +1,64 @@
+package io.tidemark.pipeline.restore.config;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.server.StoredConfiguration;
+import io.tidemark.pipeline.restore.server.AutoConf;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The clusters that Debian manages on this host. Each is a directory {@code VERSION/NAME} with a {@code postgresql.conf} that names
+ * the data directory. Blocks.
+ *
+ * @param root usually {@code /etc/postgresql}
+ */
+public record DebianClusters(Path root) {
+    /** Returns the directory of the cluster with this data directory. */
+    public Optional<Path> of(Path data) {
+        return entries(root).stream()
+                .flatMap(version -> entries(version).stream())
+                .filter(cluster -> isFor(cluster.resolve(StoredConfiguration.SETTINGS), data))
+                .findFirst();
+    }
+
+    /** Returns the file to which {@code pg_ctlcluster} sends the output of a cluster's server. */
+    public static Path logOf(Path cluster) {
+        Path link = cluster.resolve("log");
+        return Files.isSymbolicLink(link)
+                ? link
+                : Path.of("/var/log/postgresql", "postgresql-" + nameOf(cluster, "-") + ".log");
+    }
+
+    /** Returns the version and the name of a cluster. */
+    public static String nameOf(Path cluster, String between) {
+        return requireNonNull(cluster.getParent()).getFileName() + between + cluster.getFileName();
+    }
+
+    private static boolean isFor(Path configuration, Path data) {
+        try {
+            String text = Files.readString(configuration, StandardCharsets.ISO_8859_1);
+            Path named = AutoConf.line("data_directory", List.of(text))
+                    .map(AutoConf::value)
+                    .map(Path::of)
+                    .orElse(null);
+            return named != null && (named.equals(data) || Files.isSameFile(named, data));
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private static List<Path> entries(Path directory) {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.sorted().toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
+    }
+}

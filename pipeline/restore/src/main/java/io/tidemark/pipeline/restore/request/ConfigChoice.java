@@ -1,0 +1,16 @@
+package io.tidemark.pipeline.restore.request;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user has asked about the server's configuration files.
+ *
+ * @param isWanted whether those that the backup has stored come back
+ * @param directory where they go; null for Debian's directory of this cluster, or else the data directory
+ * @param debian the directory in which Debian keeps the configuration of its clusters
+ */
+public record ConfigChoice(boolean isWanted, @Nullable Path directory, Path debian) {
+    public static final ConfigChoice NOT_WANTED =
+            new ConfigChoice(/* isWanted= */ false, null, Path.of("/etc/postgresql"));
+}
