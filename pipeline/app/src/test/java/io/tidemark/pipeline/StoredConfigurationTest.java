@@ -29,7 +29,11 @@ final class StoredConfigurationTest {
     void stop() throws IOException {
         cluster = new RecordedCluster(directory).at("keys");
         etc = directory.resolve("etc/main");
-        site = directory.resolve("elsewhere/größer site.conf");
+        // The launcher always chooses UTF-8 for the names of files, but a test has the locale of its build.
+        site = directory.resolve(
+                "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
+                        ? "elsewhere/größer site.conf"
+                        : "elsewhere/our site.conf");
         copy = directory.resolve("copy");
         put(site, "work_mem = 7MB\n");
     }

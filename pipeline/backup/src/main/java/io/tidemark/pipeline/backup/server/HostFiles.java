@@ -100,7 +100,7 @@ public interface HostFiles {
                     : new Text(
                             new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1),
                             new FileMode(0600),
-                            false);
+                            /* isLink= */ false);
         } catch (PostgresFailed refused) {
             if (refused.sqlState().isEmpty()) {
                 throw refused;
