@@ -45,11 +45,10 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- those providers ask STS with a synchronous client, and find this one by name -->
+    <!-- those providers ask STS with a synchronous client, which StsTransport gives them -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

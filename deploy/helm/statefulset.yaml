@@ -98,6 +98,17 @@ spec:
       containers:
         - name: postgresql
           image: *image
+          # After a crash, the process id in the lock files may belong to the sidecar by now, and PostgreSQL would not start. It accepts
+          # its own id there, and still checks that the old shared memory is not in use. Kubernetes halves the four dollar signs.
+          command:
+            - /bin/sh
+            - -ec
+            - |
+              for lock in "$PGDATA/postmaster.pid" /var/run/postgresql/.s.PGSQL.*.lock; do
+                if [ -f "$lock" ]; then sed -i "1s/.*/$$$$/" "$lock"; fi
+              done
+              exec docker-entrypoint.sh "$@"
+            - sh
           args:
             - postgres
             - --archive_mode=on

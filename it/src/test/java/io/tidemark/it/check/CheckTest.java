@@ -237,7 +237,8 @@ final class CheckTest {
         }
 
         assertThat(checked.exit()).as(checked.said()).isEqualTo(6);
-        assertThat(of(checked, "keyset")).startsWith("FAIL");
+        assertThat(of(checked, "store")).startsWith("FAIL").contains("HINT: ");
+        assertThat(of(checked, "keyset")).isEmpty();
         assertThat(of(checked, "closure")).startsWith("SKIPPED");
         assertThat(of(checked, "wal_level")).startsWith("OK");
     }

@@ -8,15 +8,18 @@ import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.sinks.testing.cloud.ScriptedHttp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,8 +28,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class LiveAdviceTest {
     @Test
     void advice_changesNoStatus_andACertificateNearItsEndDoes(TestEnvironment environment) throws Exception {
+        List<String> messages = new CopyOnWriteArrayList<>();
         try (LiveCluster live = new LiveCluster(environment).withKeys();
                 PyKmip kms = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
+                ScriptedHttp webhook = new ScriptedHttp(call -> {
+                    messages.add(call.text());
+                    return ScriptedHttp.Reply.of(200, "ok");
+                });
                 Connection session = live.server.connect()) {
             Cluster cluster = live.cluster;
             live.sql("SELECT pg_tde_add_global_key_provider_file('inside', 'inside.per')");
@@ -53,11 +61,18 @@ final class LiveAdviceTest {
                             "WARN +certificates +pg_tde's provider \"kms\": the client certificate .* expires in 2 days");
             int port = ChildServer.freePort();
             cluster.killDaemons();
-            cluster.start("daemon", "--set=daemon.metrics=127.0.0.1:" + port);
+            Path url =
+                    cluster.newFile("webhook.url", webhook.endpoint().toString().getBytes(StandardCharsets.UTF_8));
+            cluster.start("daemon", "--set=daemon.metrics=127.0.0.1:" + port, "--set=notify.webhook=file:" + url);
             Cluster.await(
                     live.server,
                     () -> metrics(port).contains("{name=\"prod/kms\",what=\"pg_tde client certificate\"}"),
                     "the service shows the certificate");
+            Cluster.await(live.server, () -> !messages.isEmpty(), "the service reports the certificate");
+            assertThat(messages)
+                    .singleElement()
+                    .asString()
+                    .contains("PROBLEM: the pg_tde client certificate of prod/kms expires", "in 2 days");
 
             // Only the commands follow this clock.
             cluster.withClock(environment.clock());

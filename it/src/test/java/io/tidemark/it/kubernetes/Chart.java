@@ -45,8 +45,11 @@ final class Chart {
 
     /** Returns the objects of the chart, and those of the example of a server. */
     static List<JsonObject> objects(String... options) throws IOException, InterruptedException {
-        String all =
-                helm("template", options).succeeded() + "\n---\n" + Files.readString(HELM.resolve("statefulset.yaml"));
+        return parsed(
+                helm("template", options).succeeded() + "\n---\n" + Files.readString(HELM.resolve("statefulset.yaml")));
+    }
+
+    static List<JsonObject> parsed(String all) {
         List<JsonObject> objects = new ArrayList<>();
         for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(all)) {
             if (document != null) {

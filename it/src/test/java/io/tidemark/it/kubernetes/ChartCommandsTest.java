@@ -314,6 +314,8 @@ final class ChartCommandsTest {
                     .isEqualTo("HTTP/1.1 200");
         }
         List<String> words = new ArrayList<>(pod.words("postgresql"));
+        // These tests do not have the entry point of the image.
+        words.replaceAll(word -> word.replace("docker-entrypoint.sh ", ""));
         words.addAll(List.of(
                 "--port=" + port,
                 "--listen_addresses=127.0.0.1",

@@ -84,6 +84,18 @@ final class ChartTest {
                   - { expr: count(ALERTS), eval_time: 15m, exp_samples: [] }
                   - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 35m, exp_samples: [{ value: 2 }] }
                   - { expr: count(ALERTS), eval_time: 50m, exp_samples: [] }
+              - interval: 1m
+                input_series:
+                  - { series: 'kube_pod_status_phase{namespace="db", pod="tidemark-prod-backup-291-x", phase="Pending"}', values: 1x90 0x30 }
+                  - { series: 'kube_pod_status_phase{namespace="db", pod="tidemark-prod-verify-291-0-x", phase="Running"}', values: 1x120 }
+                  - { series: 'kube_cronjob_status_active{namespace="db", cronjob="tidemark-prod-backup"}', values: 1x120 }
+                  - { series: 'kube_cronjob_spec_suspend{namespace="db", cronjob="tidemark-prod-backup"}', values: 0x120 }
+                  - { series: 'kube_cronjob_next_schedule_time{namespace="db", cronjob="tidemark-prod-backup"}', values: 600x90 90000x30 }
+                promql_expr_test:
+                  - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: [] }
+                  - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [{ value: 1 }] }
+                  - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 85m, exp_samples: [{ value: 2 }] }
+                  - { expr: count(ALERTS), eval_time: 100m, exp_samples: [] }
             """);
 
         Chart.run(List.of(PROMTOOL.file().toString(), "test", "rules", cases.toString()))

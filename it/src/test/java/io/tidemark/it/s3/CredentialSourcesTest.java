@@ -7,20 +7,24 @@ import com.sun.net.httpserver.HttpServer;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.sinks.testing.Tinyproxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The installed program finds credentials in each place that the manual names. One server on loopback plays STS, the
@@ -32,6 +36,7 @@ final class CredentialSourcesTest {
     private static final String ROLE = "arn:aws:iam::123456789012:role/backup";
 
     private final Set<String> signers = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger fetched = new AtomicInteger();
     private final TestEnvironment environment;
     private final Cluster cluster;
     private final HttpServer server;
@@ -102,8 +107,45 @@ final class CredentialSourcesTest {
     }
 
     @Test
+    void credentialsThatTheStoreCallsInvalid_areFetchedAgain() {
+        fetched.set(0);
+        Programs.Outcome outcome = info(Map.of("AWS_CONTAINER_CREDENTIALS_FULL_URI", address + "/first-is-stale"));
+
+        assertThat(signers).as(outcome.said()).containsOnly("FRESH");
+    }
+
+    @Test
     void instance_givesCredentials() {
         requireSigner("INSTANCE", Map.of("AWS_EC2_METADATA_DISABLED", "false"));
+    }
+
+    /** The store is an exception here, so the proxy's log shows only who else was asked through it. */
+    @Test
+    void proxy_isUsedForSts_andNeverForTheEndpointsOfContainerAndInstance(@TempDir Path directory) throws Exception {
+        try (Tinyproxy proxy = new Tinyproxy(directory)) {
+            int port = server.getAddress().getPort();
+            String[] options = {
+                "--set=proxy.url=" + proxy.url(),
+                "--set=proxy.user=" + Tinyproxy.USER,
+                "--set=proxy.password=file:" + file("password", Tinyproxy.PASSWORD),
+                "--set=proxy.except=localhost",
+                "--set=repository.far.s3.endpoint=http://localhost:" + port
+            };
+
+            requireSigner("INSTANCE", Map.of("AWS_EC2_METADATA_DISABLED", "false"), options);
+            requireSigner(
+                    "CONTAINER",
+                    Map.of(
+                            "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+                            address + "/container",
+                            "AWS_CONTAINER_AUTHORIZATION_TOKEN",
+                            "pod-token"),
+                    options);
+            assertThat(proxy.requestsFor(port)).isZero();
+
+            requireSigner("WEB", webIdentity("good-token"), options);
+            assertThat(proxy.requestsFor(port)).isPositive();
+        }
     }
 
     private Map<String, String> webIdentity(String token) {
@@ -168,6 +210,10 @@ final class CredentialSourcesTest {
                             + "</Error></ErrorResponse>");
         } else if (path.equals("/container") && authorization.equals("pod-token")) {
             send(exchange, 200, json("CONTAINER"));
+        } else if (path.equals("/first-is-stale")) {
+            send(exchange, 200, json(fetched.getAndIncrement() == 0 ? "STALE" : "FRESH"));
+        } else if (authorization.contains("Credential=STALE/")) {
+            send(exchange, 400, "<Error><Code>InvalidToken</Code></Error>");
         } else if (path.startsWith("/latest/")) {
             send(exchange, 200, path.endsWith("/security-credentials/backup") ? json("INSTANCE") : "backup");
         } else {

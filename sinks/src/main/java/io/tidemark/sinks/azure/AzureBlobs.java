@@ -78,7 +78,8 @@ public final class AzureBlobs implements CloudService {
 
     @Override
     public Mono<PutOutcome> put(String key, Upload.Object object) {
-        AccessTier tier = settings.storageClass() == null ? null : AccessTier.fromString(settings.storageClass());
+        String named = tools.storageClass(settings, object.name());
+        AccessTier tier = named == null ? null : AccessTier.fromString(named);
         AzureUpload requests = new AzureUpload(blob(key), settings.where(key), tier, tools.randomId(), tools.files());
         return Upload.of(requests, object, new PartPlan(settings.partBytes()), tools.memory(), tools.partRetry())
                 .onErrorResume(

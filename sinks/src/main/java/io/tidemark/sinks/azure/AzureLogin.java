@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
@@ -43,7 +44,8 @@ final class AzureLogin {
         this.settings = settings;
         this.tools = tools;
         // The setting trust is for the store alone.
-        Supplier<Http> http = () -> tools.trusted().isEmpty() ? storage : new Http(List.of(), tools.files());
+        Supplier<Http> http =
+                () -> tools.trusted().isEmpty() ? storage : new Http(List.of(), tools.files(), tools.proxy());
         Mono<Renewed.Credential> source = switch (settings.login()) {
             case ACCOUNT_KEY ->
                 Mono.fromSupplier(
@@ -52,15 +54,24 @@ final class AzureLogin {
                 Mono.fromSupplier(() ->
                         new Renewed.Credential(signature(tools.secret().get().strip()), SECRET_LIFE));
             case WORKLOAD -> Mono.defer(() -> exchanged(http.get()));
-            case METADATA -> Mono.defer(() -> managed(http.get()));
+            case METADATA -> Mono.defer(() -> managed(tools.forMetadata()));
             case CREDENTIALS_FILE, NONE -> throw new IllegalArgumentException("Azure has no login " + settings.login());
         };
         this.credential = new Renewed(source.subscribeOn(tools.files()), tools.clock());
     }
 
-    /** Adds the proof to a request that is otherwise complete. */
-    Mono<HttpRequest> signed(HttpRequest request) {
-        return credential.get().map(value -> switch (settings.login()) {
+    /**
+     * Sends a request with the proof, and once more if the service refuses the credential.
+     *
+     * @param request makes a request that is otherwise complete
+     */
+    Mono<Http.Answer> sent(Supplier<HttpRequest> request, Function<HttpRequest, Mono<Http.Answer>> sending) {
+        return credential.sent(
+                value -> sending.apply(signed(request.get(), value)), status -> status == 401 || status == 403);
+    }
+
+    private HttpRequest signed(HttpRequest request, String value) {
+        return switch (settings.login()) {
             case ACCOUNT_KEY ->
                 request.setHeader(
                         HttpHeaderName.AUTHORIZATION,
@@ -72,11 +83,7 @@ final class AzureLogin {
                                         /* logStringToSign= */ false));
             case SAS -> request.setUrl(request.getUrl() + (request.getUrl().getQuery() == null ? "?" : "&") + value);
             default -> request.setHeader(HttpHeaderName.AUTHORIZATION, "Bearer " + value);
-        });
-    }
-
-    void refused() {
-        credential.forget();
+        };
     }
 
     private static String key(String text) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Carries the SDK's requests: directs each to the configured address, lets {@link AzureLogin} sign it, and sends it once. */
+/** Carries the SDK's requests: directs each to the configured address, lets {@link AzureLogin} sign it, and sends it. */
 final class AzureTransport implements HttpClient {
     /**
      * The address that the SDK is given. From a real one, it would guess whether the account's name is in the host or in the path, and guess
@@ -35,7 +35,7 @@ final class AzureTransport implements HttpClient {
     private final String base;
 
     AzureTransport(CloudSettings settings, CloudTools tools) {
-        this.http = new Http(tools.trusted(), tools.files());
+        this.http = new Http(tools.trusted(), tools.files(), tools.proxy());
         this.login = new AzureLogin(settings, tools, http);
         this.clock = tools.clock();
         boolean inHost = settings.address().contains("://" + settings.account() + ".");
@@ -44,18 +44,15 @@ final class AzureTransport implements HttpClient {
 
     @Override
     public Mono<HttpResponse> send(HttpRequest given) {
-        return Mono.defer(() -> login.signed(given.copy()
-                        .setUrl(base + given.getUrl().getFile())
-                        .setHeader(
-                                HttpHeaderName.fromString("x-ms-date"),
-                                DateTimeRfc1123.toRfc1123String(clock.instant().atOffset(ZoneOffset.UTC)))))
-                .flatMap(request -> isDownload(given) ? http.stream(converted(request)) : http.send(converted(request)))
-                .map(answer -> {
-                    if (answer.status() == 401 || answer.status() == 403) {
-                        login.refused();
-                    }
-                    return new Received(given, answer);
-                });
+        return login.sent(
+                        () -> given.copy()
+                                .setUrl(base + given.getUrl().getFile())
+                                .setHeader(
+                                        HttpHeaderName.fromString("x-ms-date"),
+                                        DateTimeRfc1123.toRfc1123String(
+                                                clock.instant().atOffset(ZoneOffset.UTC))),
+                        request -> isDownload(given) ? http.stream(converted(request)) : http.send(converted(request)))
+                .map(answer -> new Received(given, answer));
     }
 
     private static boolean isDownload(HttpRequest request) {

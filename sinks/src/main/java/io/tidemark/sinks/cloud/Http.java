@@ -3,8 +3,10 @@ package io.tidemark.sinks.cloud;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -24,6 +26,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -43,15 +47,40 @@ public final class Http {
     /** The longest answer that is kept in memory. A page of a listing is much shorter. */
     private static final int MOST_BYTES = 16 << 20;
 
+    private static final Pattern TUNNEL_REFUSED = Pattern.compile("Tunnel failed, got: (40[137])");
+
+    static {
+        HttpProxy.allowPasswords();
+    }
+
     private final HttpClient client;
     private final Scheduler timer;
 
+    private final @Nullable HttpProxy proxy;
+
     /** @param trusted empty for the certificates that Java trusts */
     public Http(List<X509Certificate> trusted, Scheduler timer) {
+        this(trusted, timer, null);
+    }
+
+    /** @param proxy null to obey Java's system properties */
+    public Http(List<X509Certificate> trusted, Scheduler timer, @Nullable HttpProxy proxy) {
+        this(trusted, timer, proxy, proxy == null ? null : proxy.selector());
+    }
+
+    private Http(
+            List<X509Certificate> trusted, Scheduler timer, @Nullable HttpProxy proxy, @Nullable ProxySelector way) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECTING);
+        builder = way == null ? builder : builder.proxy(way);
         this.client = (trusted.isEmpty() ? builder : builder.sslContext(trusting(trusted))).build();
         this.timer = timer;
+        this.proxy = proxy;
+    }
+
+    /** Returns a client that uses no proxy at all. */
+    static Http direct(Scheduler timer) {
+        return new Http(List.of(), timer, null, HttpClient.Builder.NO_PROXY);
     }
 
     /** An answer whose body one subscriber must read or cancel. */
@@ -93,13 +122,49 @@ public final class Http {
     }
 
     private Mono<Answer> timed(HttpRequest request, Mono<Answer> answer) {
-        return answer.timeout(ANSWERING, timer).onErrorMap(error -> failure(request, error));
+        HttpProxy used = proxyFor(request);
+        return answer.timeout(ANSWERING, timer)
+                .flatMap(head ->
+                        used != null && head.status() == 407 ? Mono.error(refusedBy(used, "407")) : Mono.just(head))
+                .onErrorMap(error -> used == null ? failure(request, error) : failure(request, used, error));
+    }
+
+    private @Nullable HttpProxy proxyFor(HttpRequest request) {
+        return proxy != null && proxy.serves(request.uri()) ? proxy : null;
+    }
+
+    /** In a tunnel, Java's client sends this header only to the proxy. */
+    private HttpRequest withLogin(HttpRequest request) {
+        HttpProxy used = proxyFor(request);
+        String authorization = used == null ? null : used.authorization();
+        return authorization == null
+                ? request
+                : HttpRequest.newBuilder(request, (name, value) -> true)
+                        .header("Proxy-Authorization", authorization)
+                        .build();
+    }
+
+    private static StoreException refusedBy(HttpProxy proxy, String status) {
+        return new StoreUnsuitable(
+                proxy + " refuses the request with status " + status + "\nHINT: " + HttpProxy.HINT, null);
+    }
+
+    private static StoreException failure(HttpRequest request, HttpProxy proxy, Throwable error) {
+        StoreException failure = failure(request, error);
+        if (error instanceof StoreException || !failure.isTransient()) {
+            return failure;
+        }
+        Matcher tunnel = TUNNEL_REFUSED.matcher(String.valueOf(failure.getMessage()));
+        return tunnel.find()
+                ? refusedBy(proxy, tunnel.group(1))
+                : new StoreUnavailable(
+                        failure.getMessage() + ", through " + proxy + "\nHINT: " + HttpProxy.HINT, error);
     }
 
     private Mono<Answer> exchange(HttpRequest request) {
         return Mono.create(sink -> {
             CompletableFuture<HttpResponse<Flow.Publisher<List<ByteBuffer>>>> running =
-                    client.sendAsync(request, HttpResponse.BodyHandlers.ofPublisher());
+                    client.sendAsync(withLogin(request), HttpResponse.BodyHandlers.ofPublisher());
             AtomicBoolean cancelled = new AtomicBoolean();
             var unused = sink.onCancel(() -> {
                 cancelled.set(true);
@@ -113,9 +178,12 @@ public final class Http {
             });
             var unusedToo = running.whenComplete((response, error) -> {
                 if (error == null) {
-                    Flux<ByteBuffer> body = JdkFlowAdapter.flowPublisherToFlux(response.body())
-                            .map(Http::joined)
-                            .onErrorMap(broken -> failure(request, broken));
+                    // If a proxy refuses a tunnel, its answer has no body.
+                    Flux<ByteBuffer> body = response.body() == null
+                            ? Flux.empty()
+                            : JdkFlowAdapter.flowPublisherToFlux(response.body())
+                                    .map(Http::joined)
+                                    .onErrorMap(broken -> failure(request, broken));
                     sink.success(new Answer(response.statusCode(), response.headers(), body));
                 } else if (!cancelled.get()) {
                     sink.error(error);

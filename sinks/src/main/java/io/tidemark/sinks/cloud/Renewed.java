@@ -3,6 +3,8 @@ package io.tidemark.sinks.cloud;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -23,8 +25,20 @@ public final class Renewed {
     private Instant renewal = Instant.MIN;
     private Instant end = Instant.MIN;
 
-    /** @param life how long it is valid from now */
-    public record Credential(String value, Duration life) {
+    /**
+     * @param life how long it is valid from now
+     * @param end when it expires, if the service says that too. The earlier of the two counts, because a service may take a token from its cache and state its whole life
+     */
+    public record Credential(
+            String value, Duration life, @Nullable Instant end) {
+        public Credential(String value, Duration life) {
+            this(value, life, null);
+        }
+
+        private Duration left(Instant now) {
+            return end == null || end.isAfter(now.plus(life)) ? life : Duration.between(now, end);
+        }
+
         @Override
         public String toString() {
             return "Credential[valid for " + life + "]";
@@ -46,6 +60,33 @@ public final class Renewed {
         value = null;
     }
 
+    /**
+     * Sends a request with the credential. If the service refuses it, sends the request once more with a fresh one. After a 403 this happens only if the fresh one differs, because
+     * that status usually means a missing permission.
+     *
+     * @param isRefusal says which statuses may be caused by the credential
+     */
+    public Mono<Http.Answer> sent(Function<String, Mono<Http.Answer>> sending, IntPredicate isRefusal) {
+        Function<String, Mono<Http.Answer>> once = used -> sending.apply(used).doOnNext(answer -> {
+            if (isRefusal.test(answer.status())) {
+                forget(used);
+            }
+        });
+        return get().flatMap(used -> once.apply(used)
+                .flatMap(answer -> isRefusal.test(answer.status())
+                        ? get().filter(fresh -> answer.status() == 401 || !fresh.equals(used))
+                                .flatMap(once)
+                                .defaultIfEmpty(answer)
+                        : Mono.just(answer)));
+    }
+
+    /** Many requests may be refused at once. The later ones keep the value that the first one has fetched. */
+    private synchronized void forget(String refused) {
+        if (refused.equals(value)) {
+            forget();
+        }
+    }
+
     private synchronized Mono<String> current() {
         Instant now = clock.instant();
         if (value != null && (now.isBefore(renewal) || running != null && now.isBefore(end))) {
@@ -64,8 +105,8 @@ public final class Renewed {
         Instant now = clock.instant();
         running = null;
         value = credential.value();
-        renewal = now.plusMillis(credential.life().toMillis() / 2);
-        end = now.plus(credential.life()).minus(MARGIN);
+        renewal = now.plusMillis(credential.left(now).toMillis() / 2);
+        end = now.plus(credential.left(now)).minus(MARGIN);
         return credential.value();
     }
 

@@ -2,11 +2,14 @@ package io.tidemark.sinks.cloud;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.StoreUnavailable;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Asks a service of OAuth 2.0 for an access token, and reads its answer. Source: RFC 6749, sections 5.1 and 5.2. */
@@ -42,7 +45,7 @@ public final class TokenService {
             String token = answer.get("access_token").getAsString();
             if (token.matches("[!-~]+")) {
                 return new Renewed.Credential(
-                        token, Duration.ofSeconds(answer.get("expires_in").getAsLong()));
+                        token, Duration.ofSeconds(answer.get("expires_in").getAsLong()), end(answer));
             }
         } catch (RuntimeException e) {
             // The text of the error may have a part of the token.
@@ -50,5 +53,13 @@ public final class TokenService {
                     what + "its answer cannot be read (" + e.getClass().getSimpleName() + ")", null);
         }
         throw new StoreUnavailable(what + "its answer has no token", null);
+    }
+
+    /** Returns Azure's {@code expires_on}, which is in seconds since 1970; null if the answer has none in that form. */
+    private static @Nullable Instant end(JsonObject answer) {
+        return answer.get("expires_on") instanceof JsonPrimitive end
+                        && end.getAsString().matches("[0-9]{1,12}")
+                ? Instant.ofEpochSecond(end.getAsLong())
+                : null;
     }
 }

@@ -46,7 +46,8 @@ public final class GoogleBucket implements CloudService {
 
     @Override
     public Mono<PutOutcome> put(String key, Upload.Object object) {
-        return new GoogleUpload(requests, settings, key, tools.randomId()).run(object, tools);
+        return new GoogleUpload(requests, settings, key, tools.storageClass(settings, object.name()), tools.randomId())
+                .run(object, tools);
     }
 
     @Override

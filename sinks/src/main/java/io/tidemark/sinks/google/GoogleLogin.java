@@ -1,6 +1,8 @@
 package io.tidemark.sinks.google;
 
 import com.google.api.client.http.HttpResponseException;
+import com.google.api.client.http.HttpTransport;
+import com.google.api.client.http.javanet.NetHttpTransport;
 import com.google.auth.Retryable;
 import com.google.auth.oauth2.AccessToken;
 import com.google.auth.oauth2.ExternalAccountCredentials;
@@ -14,9 +16,12 @@ import io.tidemark.sinks.cloud.CloudTools;
 import io.tidemark.sinks.cloud.Http;
 import io.tidemark.sinks.cloud.Renewed;
 import io.tidemark.sinks.cloud.TokenService;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -38,10 +43,13 @@ final class GoogleLogin {
     private GoogleLogin() {}
 
     /** Returns null if requests need no token. */
-    static @Nullable Renewed tokens(CloudSettings settings, CloudTools tools, Http http) {
+    static @Nullable Renewed tokens(CloudSettings settings, CloudTools tools) {
         return switch (settings.login()) {
             case NONE -> null;
-            case METADATA -> new Renewed(Mono.defer(() -> ofMetadataServer(tools, http)), tools.clock());
+            case METADATA -> {
+                Http http = tools.forMetadata();
+                yield new Renewed(Mono.defer(() -> ofMetadataServer(tools, http)), tools.clock());
+            }
             case CREDENTIALS_FILE ->
                 new Renewed(Mono.fromSupplier(() -> ofFile(tools)).subscribeOn(tools.files()), tools.clock());
             case ACCOUNT_KEY, SAS, WORKLOAD ->
@@ -64,7 +72,7 @@ final class GoogleLogin {
 
     /** Reads the file anew, and blocks until Google's library has exchanged it for a token. */
     private static Renewed.Credential ofFile(CloudTools tools) {
-        GoogleCredentials credentials = parsed(tools.secret().get());
+        GoogleCredentials credentials = parsed(tools.secret().get(), transport(tools.proxy()));
         try {
             AccessToken token = credentials.refreshAccessToken();
             Duration life = token.getExpirationTime() == null
@@ -73,7 +81,8 @@ final class GoogleLogin {
                             token.getExpirationTime().getTime() - tools.clock().millis());
             return new Renewed.Credential(token.getTokenValue(), life);
         } catch (IOException | RuntimeException e) {
-            String said = "no access token for gcs.credentials: " + Http.printable(String.valueOf(e.getMessage()));
+            String said = "no access token for gcs.credentials: " + Http.printable(String.valueOf(e.getMessage()))
+                    + (tools.proxy() == null ? "" : " (" + tools.proxy() + " is configured)");
             throw passes(e)
                     ? new StoreUnavailable(said, e)
                     : new AccessRefused(
@@ -81,6 +90,17 @@ final class GoogleLogin {
                                     + "\nHINT: is the key or the identity provider still enabled, and is this host's clock right?",
                             e);
         }
+    }
+
+    /** Token services use TLS. A request without TLS goes to the credential endpoint of this machine or pod, and so never to the proxy. */
+    private static HttpTransport transport(@Nullable HttpProxy proxy) {
+        return proxy == null
+                ? new NetHttpTransport()
+                : new NetHttpTransport.Builder()
+                        .setConnectionFactory(url -> url.getProtocol().equals("https")
+                                ? proxy.open(URI.create(url.toString()))
+                                : (HttpURLConnection) url.openConnection(Proxy.NO_PROXY))
+                        .build();
     }
 
     private static boolean passes(Throwable error) {
@@ -100,18 +120,18 @@ final class GoogleLogin {
 
     /** The errors of the parsers are not passed on, because they may quote the private key. */
     @SuppressWarnings("UnusedException")
-    private static GoogleCredentials parsed(String json) {
+    private static GoogleCredentials parsed(String json, HttpTransport transport) {
         try (InputStream in = new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8))) {
             return switch (JsonParser.parseString(json)
                     .getAsJsonObject()
                     .get("type")
                     .getAsString()) {
                 case "service_account" ->
-                    ServiceAccountCredentials.fromStream(in)
+                    ServiceAccountCredentials.fromStream(in, () -> transport)
                             .createScoped(SCOPES)
                             .createWithCustomRetryStrategy(false);
                 case "external_account" ->
-                    ExternalAccountCredentials.fromStream(in).createScoped(SCOPES);
+                    ExternalAccountCredentials.fromStream(in, () -> transport).createScoped(SCOPES);
                 default -> throw new IOException("another type");
             };
         } catch (IOException | RuntimeException e) {

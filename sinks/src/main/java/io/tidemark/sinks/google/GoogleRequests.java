@@ -114,8 +114,8 @@ final class GoogleRequests {
                 .setRootUrl(settings.address() + "/")
                 .setApplicationName("tidemark")
                 .build();
-        this.http = new Http(tools.trusted(), tools.files());
-        this.tokens = GoogleLogin.tokens(settings, tools, http);
+        this.http = new Http(tools.trusted(), tools.files(), tools.proxy());
+        this.tokens = GoogleLogin.tokens(settings, tools);
     }
 
     HttpRequest.Builder request(Description description) {
@@ -148,14 +148,10 @@ final class GoogleRequests {
         if (tokens == null) {
             return sending.apply(request.build());
         }
-        return tokens.get()
-                .flatMap(token -> sending.apply(request.copy()
+        return tokens.sent(
+                token -> sending.apply(request.copy()
                         .header("Authorization", "Bearer " + token)
-                        .build()))
-                .doOnNext(answer -> {
-                    if (answer.status() == 401) {
-                        tokens.forget();
-                    }
-                });
+                        .build()),
+                status -> status == 401);
     }
 }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -40,6 +41,7 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
     private final GoogleRequests requests;
     private final CloudSettings settings;
     private final String key;
+    private final @Nullable String storageClass;
     private final String boundary;
     private final String what;
     private final CRC32C crc = new CRC32C();
@@ -55,7 +57,13 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
         }
     }
 
-    GoogleUpload(GoogleRequests requests, CloudSettings settings, String key, String boundary) {
+    GoogleUpload(
+            GoogleRequests requests,
+            CloudSettings settings,
+            String key,
+            @Nullable String storageClass,
+            String boundary) {
+        this.storageClass = storageClass;
         this.requests = requests;
         this.settings = settings;
         this.key = key;
@@ -195,7 +203,7 @@ final class GoogleUpload implements UploadRequests<PutOutcome> {
         return new StorageObject()
                 .setName(key)
                 .setContentType("application/octet-stream")
-                .setStorageClass(settings.storageClass());
+                .setStorageClass(storageClass);
     }
 
     private static String json(StorageObject metadata) {

@@ -2,6 +2,7 @@ package io.tidemark.sinks.s3;
 
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.StoreException;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,23 +45,29 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
     private static final Pattern NOT_SET_UP =
             Pattern.compile("must be set|contained no credentials for profile 'default'|environment variables are set");
 
-    private final AwsCredentialsProvider provider;
+    private final Supplier<AwsCredentialsProvider> providers;
+    private final @Nullable HttpProxy proxy;
+    private volatile AwsCredentialsProvider provider;
     private final String description;
     private volatile @Nullable AwsCredentialsIdentity last;
 
-    CredentialSource(S3Credentials credentials) {
+    /** @param proxy for requests to STS; null for what the SDK does by itself */
+    CredentialSource(S3Credentials credentials, @Nullable HttpProxy proxy) {
+        this.proxy = proxy;
         if (credentials instanceof S3Credentials.Given given) {
             this.description = given.description();
-            this.provider = () -> {
+            this.providers = () -> () -> {
                 S3Credentials.KeyPair pair = read(given);
                 return AwsBasicCredentials.create(pair.accessKeyId(), pair.secret());
             };
         } else {
             String profile = ((S3Credentials.DefaultChain) credentials).profile();
             this.description = profile == null ? "AWS's default chain" : "AWS's default chain, profile " + profile;
-            this.provider =
+            StsTransport.install();
+            this.providers = () ->
                     DefaultCredentialsProvider.builder().profileName(profile).build();
         }
+        this.provider = providers.get();
     }
 
     private static S3Credentials.KeyPair read(S3Credentials.Given given) {
@@ -83,12 +91,44 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
     @Override
     public CompletableFuture<AwsCredentialsIdentity> resolveIdentity(ResolveIdentityRequest request) {
         try {
-            AwsCredentialsIdentity found = provider.resolveCredentials();
-            last = found;
-            return CompletableFuture.completedFuture(found);
+            return CompletableFuture.completedFuture(resolved());
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private AwsCredentialsIdentity resolved() {
+        AwsCredentialsIdentity found = StsTransport.through(proxy, provider::resolveCredentials);
+        last = found;
+        return found;
+    }
+
+    /** Returns the credentials that were given to the client last; null if there were none. */
+    @Nullable
+    AwsCredentialsIdentity last() {
+        return last;
+    }
+
+    /** Fetches new credentials, because the store has refused these. Returns whether others were found. Blocks. */
+    boolean replace(AwsCredentialsIdentity refused) {
+        synchronized (this) {
+            // The SDK's providers cannot be told to forget. Of many requests that are refused at once, only the first
+            // makes a new one.
+            if (isSame(refused, last)) {
+                close();
+                provider = providers.get();
+            }
+            try {
+                return !isSame(refused, resolved());
+            } catch (RuntimeException noOthers) {
+                // The caller reports the refusal of the store.
+                return false;
+            }
+        }
+    }
+
+    private static boolean isSame(AwsCredentialsIdentity one, @Nullable AwsCredentialsIdentity other) {
+        return other != null && parts(one).equals(parts(other));
     }
 
     /**

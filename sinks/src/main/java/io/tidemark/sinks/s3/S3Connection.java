@@ -1,6 +1,8 @@
 package io.tidemark.sinks.s3;
 
+import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -10,7 +12,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.retry.Retry;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -52,13 +56,27 @@ public final class S3Connection implements AutoCloseable {
      * @param partRetry decides how a part of a multipart upload is sent again; called once for each part
      * @param clock for locks, and to compare with the store's clock
      * @param certificates reads the file of {@link S3Settings#trust()}, or throws an error for the user
+     * @param shortLived says which objects are soon deleted. They get the standard class in place of a configured one, which may be billed for weeks
+     * @param proxy null to connect as the SDK does by itself
      */
     public record Tools(
             PartMemory memory,
             Scheduler files,
             Supplier<Retry> partRetry,
             Clock clock,
-            Function<Path, List<X509Certificate>> certificates) {}
+            Function<Path, List<X509Certificate>> certificates,
+            Predicate<ObjectName> shortLived,
+            @Nullable HttpProxy proxy) {
+        /** For a connection without a proxy, whose objects all get the configured storage class. */
+        public Tools(
+                PartMemory memory,
+                Scheduler files,
+                Supplier<Retry> partRetry,
+                Clock clock,
+                Function<Path, List<X509Certificate>> certificates) {
+            this(memory, files, partRetry, clock, certificates, name -> false, null);
+        }
+    }
 
     private S3Connection(
             S3Settings settings,
@@ -80,10 +98,13 @@ public final class S3Connection implements AutoCloseable {
      * no region is configured.
      */
     public static S3Connection open(S3Settings settings, S3Credentials credentials, Tools tools) {
-        CredentialSource source = new CredentialSource(credentials);
+        CredentialSource source = new CredentialSource(credentials, tools.proxy());
         SdkEventLoopGroup loops =
                 SdkEventLoopGroup.builder().numberOfThreads(LOOPS).build();
-        SdkAsyncHttpClient http = http(settings, tools, loops);
+        HttpProxy proxy = tools.proxy();
+        SdkAsyncHttpClient http = proxy == null
+                ? http(settings, tools, loops).build()
+                : ProxiedClient.of(proxy, () -> http(settings, tools, loops));
         try {
             Executor completions = new AfterAnswer(loops.eventLoopGroup(), tools.files());
             return new S3Connection(settings, source, loops, http, client(settings, source, http, completions), tools);
@@ -104,7 +125,7 @@ public final class S3Connection implements AutoCloseable {
                 client,
                 settings,
                 settings.prefix() + root + "/",
-                new S3Failure(settings, credentials, tools.clock()),
+                new S3Failure(settings, credentials, tools.clock(), tools.proxy()),
                 tools);
         return new S3Store(requests, new BucketRequests(client, settings.bucket(), requests), settings, tools);
     }
@@ -158,7 +179,7 @@ public final class S3Connection implements AutoCloseable {
         return builder.build();
     }
 
-    private static SdkAsyncHttpClient http(S3Settings settings, Tools tools, SdkEventLoopGroup loops) {
+    private static NettyNioAsyncHttpClient.Builder http(S3Settings settings, Tools tools, SdkEventLoopGroup loops) {
         NettyNioAsyncHttpClient.Builder builder = NettyNioAsyncHttpClient.builder()
                 .eventLoopGroup(loops)
                 .protocol(Protocol.HTTP1_1)
@@ -173,6 +194,6 @@ public final class S3Connection implements AutoCloseable {
             builder.tlsTrustManagersProvider(
                     S3Setup.trusting(tools.certificates().apply(settings.trust())));
         }
-        return builder.build();
+        return builder;
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreFull;
 import io.tidemark.sinks.StoreUnavailable;
 import io.tidemark.sinks.StoreUnsuitable;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
@@ -34,6 +35,14 @@ final class S3Failure {
      */
     private static final Set<String> CONFLICTS = Set.of("ConditionalRequestConflict", "OperationAborted");
 
+    private static final Set<String> OF_CREDENTIALS = Set.of(
+            "ExpiredToken",
+            "ExpiredTokenException",
+            "TokenRefreshRequired",
+            "InvalidToken",
+            "InvalidAccessKeyId",
+            "SignatureDoesNotMatch");
+
     private static final int TEMPORARY = 307;
     private static final String UNKNOWN = "unknown";
 
@@ -41,8 +50,10 @@ final class S3Failure {
     private final S3Hints hints;
     private final CredentialSource credentials;
     private final Clock clock;
+    private final @Nullable HttpProxy proxy;
 
-    S3Failure(S3Settings settings, CredentialSource credentials, Clock clock) {
+    S3Failure(S3Settings settings, CredentialSource credentials, Clock clock, @Nullable HttpProxy proxy) {
+        this.proxy = proxy;
         this.settings = settings;
         this.hints = new S3Hints(settings);
         this.credentials = credentials;
@@ -103,6 +114,17 @@ final class S3Failure {
     static String code(S3Exception answer) {
         AwsErrorDetails details = answer.awsErrorDetails();
         return details == null || details.errorCode() == null ? "" : details.errorCode();
+    }
+
+    /** Returns whether other credentials might be accepted. An answer to HEAD has no code; its status is 400 if a token has expired. */
+    static boolean isAboutCredentials(Throwable failure) {
+        return failure.getCause() instanceof S3Exception answer
+                && (OF_CREDENTIALS.contains(code(answer))
+                        || code(answer).isEmpty() && (answer.statusCode() == 400 || answer.statusCode() == 401));
+    }
+
+    CredentialSource credentials() {
+        return credentials;
     }
 
     /** What is known about an upload whose completion failed. */
@@ -240,7 +262,11 @@ final class S3Failure {
                             + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or an instance's role can provide them",
                     error);
         }
-        return new StoreUnavailable(start + ": " + credentials.withoutSecrets(silence(error, text)), error);
+        boolean proxied = proxy != null && (settings.endpoint() == null || proxy.serves(settings.endpoint()));
+        return new StoreUnavailable(
+                start + ": " + credentials.withoutSecrets(silence(error, text))
+                        + (proxied ? ", with " + proxy + "\nHINT: " + HttpProxy.HINT : ""),
+                error);
     }
 
     private String silence(Throwable error, String text) {

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -76,8 +78,25 @@ final class S3Requests {
         return "s3://" + settings.bucket() + "/" + key;
     }
 
-    /** Sends a request and translates its errors. */
+    /** Sends a request and translates its errors. If the store refuses the credentials and there are fresh ones, sends it once more. */
     <T> Mono<T> call(Request asked, Supplier<CompletableFuture<T>> request) {
+        return Mono.defer(() -> {
+            AtomicReference<@Nullable AwsCredentialsIdentity> used = new AtomicReference<>();
+            return once(asked, () -> {
+                        CompletableFuture<T> answer = request.get();
+                        used.set(failure.credentials().last());
+                        return answer;
+                    })
+                    .onErrorResume(S3Failure::isAboutCredentials, refusal -> {
+                        AwsCredentialsIdentity refused = used.get();
+                        return refused != null && failure.credentials().replace(refused)
+                                ? once(asked, request)
+                                : Mono.error(refusal);
+                    });
+        });
+    }
+
+    private <T> Mono<T> once(Request asked, Supplier<CompletableFuture<T>> request) {
         return Mono.fromFuture(request)
                 .onErrorMap(error -> failure.of(asked, error))
                 .subscribeOn(tools.files())
@@ -95,7 +114,7 @@ final class S3Requests {
                                     .key(key)
                                     .contentLength((long) content.size())
                                     .ifNoneMatch(condition())
-                                    .storageClass(settings.write().storageClass())
+                                    .storageClass(storageClass(name))
                                     .serverSideEncryption(encryption())
                                     .ssekmsKeyId(kmsKey())
                                     .requestPayer(payer())
@@ -132,7 +151,7 @@ final class S3Requests {
                         () -> client.createMultipartUpload(request -> {
                             request.bucket(settings.bucket())
                                     .key(key)
-                                    .storageClass(settings.write().storageClass())
+                                    .storageClass(storageClass(name))
                                     .serverSideEncryption(encryption())
                                     .ssekmsKeyId(kmsKey())
                                     .requestPayer(payer())
@@ -358,6 +377,11 @@ final class S3Requests {
                                                 || S3Failure.code(answer).equals("PreconditionFailed"))
                                 ? Mono.just(PutOutcome.PRESENT)
                                 : Mono.error(error));
+    }
+
+    private @Nullable String storageClass(ObjectName name) {
+        String configured = settings.write().storageClass();
+        return configured != null && tools.shortLived().test(name) ? "STANDARD" : configured;
     }
 
     private @Nullable String condition() {

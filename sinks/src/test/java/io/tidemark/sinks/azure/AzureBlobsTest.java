@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -291,5 +292,46 @@ final class AzureBlobsTest {
                 .containsExactly("wal/2/b", "wal/3.history", "wal/3/a");
         assertThat(server.calls()).hasSize(4);
         assertThat(server.calls().get(1)).contains("delimiter=", "marker=more");
+    }
+
+    @Test
+    void cachedToken_endsAtExpiresOn_althoughExpiresInIsLater() {
+        ObjectStore managed = opened(Login.METADATA).store("prod");
+        long soon = Instant.now().plusSeconds(300).getEpochSecond();
+        tokens.then(Reply.of(
+                200, "{\"access_token\": \"cached\", \"expires_in\": \"3599\", \"expires_on\": \"" + soon + "\"}"));
+        assertThat(requestOf(managed)).endsWith("Bearer cached");
+
+        client.later.set(Duration.ofSeconds(301));
+
+        assertThat(requestOf(managed)).endsWith("Bearer t1");
+    }
+
+    @Test
+    void refusedToken_isReplaced_andTheRequestIsSentOnceMoreWithItsBody() {
+        ObjectStore managed = opened(Login.METADATA).store("prod");
+        Reply refused = error(401, "InvalidAuthenticationInfo");
+        server.then(refused).then(call -> call.body().length == 3 ? CREATED : error(400, "Md5Mismatch"));
+        assertThat(managed.putIfAbsent(NAME, ObjectBody.of(new byte[] {1, 2, 3}))
+                        .block())
+                .isEqualTo(PutOutcome.CREATED);
+        assertThat(server.calls().get(1)).endsWith("Bearer t2");
+
+        server.then(refused, refused);
+
+        assertThatThrownBy(() -> managed.stat(NAME).block()).isInstanceOf(AccessRefused.class);
+        assertThat(server.calls()).hasSize(4);
+    }
+
+    @Test
+    void refusedSignature_isTriedOnceMore_ifItsFileHasANewOne() {
+        ObjectStore signed = opened(Login.SAS).store("prod");
+        client.secret.set("sv=1&sig=old");
+        server.then(call -> {
+            client.secret.set("sv=1&sig=new");
+            return error(403, "AuthenticationFailed");
+        });
+
+        assertThat(requestOf(signed)).endsWith("?sv=1&sig=new");
     }
 }

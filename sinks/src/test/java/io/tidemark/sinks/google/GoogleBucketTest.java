@@ -236,9 +236,15 @@ final class GoogleBucketTest extends CloudContract {
                 .hasMessageContaining("no access token");
         assertThat(tokenUsedBy(store)).isEqualTo("t3");
 
-        server.then(ScriptedGcs.error(401, "Invalid Credentials"));
+        Reply refused = ScriptedGcs.error(401, "Invalid Credentials");
+        server.then(refused);
+        assertThat(tokenUsedBy(store))
+                .as("one refusal is followed by a fresh token")
+                .isEqualTo("t4");
+
+        server.then(refused, refused);
         assertThatThrownBy(() -> tokenUsedBy(store)).isInstanceOf(AccessRefused.class);
-        assertThat(tokenUsedBy(store)).isEqualTo("t4");
+        assertThat(tokenUsedBy(store)).isEqualTo("t6");
     }
 
     @Test

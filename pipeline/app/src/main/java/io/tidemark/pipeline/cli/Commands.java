@@ -12,6 +12,7 @@ import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
+import io.tidemark.pipeline.cli.daemon.NotifyCommand;
 import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
 import io.tidemark.pipeline.cli.extras.DemoCommand;
 import io.tidemark.pipeline.cli.info.InfoCommand;
@@ -63,7 +64,8 @@ public final class Commands {
                         new PatroniCommand(),
                         new InfoCommand(),
                         new TimelineCommand()));
-        groups.put("Check", List.of(new CheckCommand(), new VerifyCommand(), new RehearseCommand()));
+        groups.put(
+                "Check", List.of(new CheckCommand(), new VerifyCommand(), new RehearseCommand(), new NotifyCommand()));
         groups.put(
                 "Maintain repositories",
                 List.of(new ExpireCommand(), new WalCommand(), new CopyCommand(), new RepairCommand()));

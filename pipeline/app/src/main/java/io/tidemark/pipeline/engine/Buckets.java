@@ -13,6 +13,7 @@ import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.decorator.RetryPolicy;
+import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.s3.S3Connection;
 import io.tidemark.sinks.s3.S3Credentials;
 import io.tidemark.sinks.s3.S3Store;
@@ -72,13 +73,16 @@ final class Buckets {
             Random random,
             RetryPolicy partRetry,
             long partBytes,
-            Map<String, String> environment) {
+            Map<String, String> environment,
+            Supplier<@Nullable HttpProxy> proxy) {
         this.tools = () -> new S3Connection.Tools(
                 new PartMemory(partBytes),
                 files,
                 () -> partRetry.retry("put a part", random, files),
                 clock,
-                Buckets::certificates);
+                Buckets::certificates,
+                ObjectNames::isShortLived,
+                proxy.get());
         this.accessKey = new AccessKey(environment);
         this.random = random;
     }

@@ -13,6 +13,7 @@ import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.cloud.CloudConnection;
 import io.tidemark.sinks.cloud.CloudTools;
 import io.tidemark.sinks.decorator.RetryPolicy;
+import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -23,7 +24,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -34,10 +37,12 @@ final class Clouds {
     private final Engine engine;
     private final RetryPolicy partRetry;
     private final long partBytes;
+    private final Supplier<@Nullable HttpProxy> proxy;
     private final Map<RepositoryPlace.Cloud, AtomicReference<CloudConnection>> connections = new ConcurrentHashMap<>();
 
     /** @param partBytes memory for the parts of each repository */
-    Clouds(Engine engine, RetryPolicy partRetry, long partBytes) {
+    Clouds(Engine engine, RetryPolicy partRetry, long partBytes, Supplier<@Nullable HttpProxy> proxy) {
+        this.proxy = proxy;
         this.engine = engine;
         this.partRetry = partRetry;
         this.partBytes = partBytes;
@@ -59,7 +64,9 @@ final class Clouds {
                                 engine.random(),
                                 engine.environment(),
                                 () -> secret(place),
-                                trusted(place)));
+                                trusted(place),
+                                ObjectNames::isShortLived,
+                                proxy.get()));
                 opened.set(connection);
             }
             return connection;

@@ -235,6 +235,11 @@ public final class CommandContext {
         return all;
     }
 
+    /** Returns the variables of this process, from which settings may take secrets. */
+    public Map<String, String> environment() {
+        return engine.environment();
+    }
+
     /** Returns the keys that the configuration names. */
     public synchronized ConfiguredKeys keys() {
         if (keys == null) {
@@ -245,7 +250,14 @@ public final class CommandContext {
 
     private synchronized KeyServers keyServers() {
         if (keyServers == null) {
-            keyServers = new KeyServers(engine::loops, files(), random(), engine.environment(), this::events, clock());
+            keyServers = new KeyServers(
+                    engine::loops,
+                    files(),
+                    random(),
+                    engine.environment(),
+                    this::events,
+                    clock(),
+                    () -> configuration().proxy());
         }
         return keyServers;
     }

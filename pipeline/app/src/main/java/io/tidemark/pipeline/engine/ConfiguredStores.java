@@ -3,17 +3,21 @@ package io.tidemark.pipeline.engine;
 import io.tidemark.pipeline.backup.request.BackupSettings;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
+import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
 import io.tidemark.sinks.StoreCapabilities;
+import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.local.LocalDirectoryStore;
+import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,16 +122,28 @@ final class ConfiguredStores implements Stores {
                     engine.random(),
                     RetryPolicy.within(PART_DEADLINE),
                     partBytes(),
-                    engine.environment());
+                    engine.environment(),
+                    this::proxy);
         }
         return buckets;
     }
 
     private synchronized Clouds clouds() {
         if (clouds == null) {
-            clouds = new Clouds(engine, RetryPolicy.within(PART_DEADLINE), partBytes());
+            clouds = new Clouds(engine, RetryPolicy.within(PART_DEADLINE), partBytes(), this::proxy);
         }
         return clouds;
+    }
+
+    /** Returns null if no proxy is configured. Blocks. The clients of stores know only their own exceptions, so the hint becomes part of the message. */
+    private @Nullable HttpProxy proxy() {
+        ProxySettings settings = configuration.get().proxy();
+        try {
+            return settings == null ? null : settings.read(engine.environment());
+        } catch (TidemarkException e) {
+            throw new StoreUnsuitable(
+                    e.getMessage() + e.hint().map(hint -> "\nHINT: " + hint).orElse(""), e);
+        }
     }
 
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */

@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -30,6 +32,8 @@ import reactor.core.scheduler.Schedulers;
  * tried again: if an operation fails in a directory, it fails until a person does something.
  */
 final class StoreFlow {
+    private static final Duration QUIET = Duration.ofMinutes(1);
+
     private final RetryPolicy policy;
     private final SecureRandom random;
     private final EventLog events;
@@ -80,13 +84,19 @@ final class StoreFlow {
         return upload == null && download == null ? patient : new ThrottledStore(patient, upload, download);
     }
 
+    /** Many requests fail at once while a store is away. All are counted, but the log gets only one of them in a minute. */
     private RetryListener told(String repository, Meter meter) {
+        AtomicLong quietUntil = new AtomicLong(Long.MIN_VALUE);
         return (StoreOperation operation, StoreException why, Duration pause) -> {
             meter.retried(operation, why, pause);
-            events.report(Event.of(StoreEvent.TRIED_AGAIN)
-                    .with("repository", repository)
-                    .with("why", SystemWords.of(why))
-                    .with("pause", pause.toMillis() + "ms"));
+            long now = timer.now(TimeUnit.NANOSECONDS);
+            long until = quietUntil.get();
+            if (now >= until && quietUntil.compareAndSet(until, now + QUIET.toNanos())) {
+                events.report(Event.of(StoreEvent.TRIED_AGAIN)
+                        .with("repository", repository)
+                        .with("why", SystemWords.of(why))
+                        .with("pause", pause.toMillis() + "ms"));
+            }
         };
     }
 

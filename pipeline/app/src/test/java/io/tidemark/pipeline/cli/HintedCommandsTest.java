@@ -15,7 +15,7 @@ import picocli.CommandLine;
 final class HintedCommandsTest {
     private static final ClusterHints SALES = ClusterHints.of("sales", 2);
     private static final String OF_NO_CLUSTER =
-            "tidemark (demo|config|completion|daemon|kmip|tde|archive-get|keys recovery-key)( .*)?";
+            "tidemark (demo|config|completion|daemon|notify|kmip|tde|archive-get|keys recovery-key)( .*)?";
 
     /** A new command fails here until somebody has decided whether it works on one cluster. */
     @Test

@@ -143,7 +143,8 @@ final class SecretsStayInTheirFilesTest {
                 new Random(1),
                 new RetryPolicy(moment, moment, moment, moment),
                 1 << 20,
-                Map.of());
+                Map.of(),
+                () -> null);
         try {
             var unused = buckets.store((RepositoryPlace.Bucket) place, "prod")
                     .stat(ObjectNames.index("x"))

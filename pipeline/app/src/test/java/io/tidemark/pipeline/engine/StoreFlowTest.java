@@ -49,6 +49,22 @@ final class StoreFlowTest {
     }
 
     @Test
+    void manyFailuresInARow_areAllCounted_butToldOnce() {
+        ObjectStore store = flow.around(
+                "paris",
+                "prod",
+                far(
+                        Fault.stat().nth(1).fails(DOWN),
+                        Fault.stat().nth(2).fails(DOWN),
+                        Fault.stat().nth(3).fails(DOWN)));
+
+        StepVerifier.create(store.stat(NAME)).verifyComplete();
+
+        assertThat(flow.meters().get("paris").of(StoreOperation.STAT).retries()).isEqualTo(3);
+        assertThat(events).hasSize(1);
+    }
+
+    @Test
     void aDirectory_isNotAskedAgain() {
         ObjectStore store = flow.around(
                 "local", "prod", FaultyStore.of(behind, Fault.stat().nth(1).fails(DOWN)));

@@ -24,6 +24,8 @@ public record Configuration(
         Limits limits,
         CompressionSettings compression,
         DaemonRules daemon,
+        @Nullable ProxySettings proxy,
+        NotifyRules notifications,
         @Nullable String defaultCluster) {
 
     public Configuration {
@@ -104,6 +106,7 @@ public record Configuration(
                 && stored(repositories).equals(stored(other.repositories))
                 && Objects.equals(defaultCluster, other.defaultCluster)
                 && keys.equals(other.keys)
+                && Objects.equals(proxy, other.proxy)
                 && archivePush.equals(other.archivePush)
                 && archiveGet.equals(other.archiveGet)
                 && compression.equals(other.compression);

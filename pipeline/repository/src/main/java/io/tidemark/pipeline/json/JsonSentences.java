@@ -7,10 +7,10 @@ import com.google.gson.JsonPrimitive;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** Finds the messages for people in a result. The other fields hold data, such as names that the user has chosen. */
+/** Finds the messages for people in a result. The other fields hold data, such as names that the user has chosen, or the {@code note} of a backup. */
 public final class JsonSentences {
     private static final Pattern FIELDS =
-            Pattern.compile("(?i).*(hint|error|problem|failure|fault|message|reason|why|note|remark|warning|doubt)s?"
+            Pattern.compile("(?i).*(hint|error|problem|failure|fault|message|reason|why|notes|remark|warning|doubt)s?"
                     + "|found|consequences|notKnown|notRepaired|notRecorded|notCopied");
 
     private JsonSentences() {}

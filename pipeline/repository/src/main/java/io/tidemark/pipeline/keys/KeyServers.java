@@ -3,6 +3,7 @@ package io.tidemark.pipeline.keys;
 import io.tidemark.crypto.keyset.RecipientKind;
 import io.tidemark.pipeline.config.KeyCacheSettings;
 import io.tidemark.pipeline.config.KeyProviderSettings;
+import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.keys.cache.CacheBounds;
 import io.tidemark.pipeline.keys.cache.CachingKeyProvider;
@@ -46,6 +47,7 @@ public final class KeyServers implements AutoCloseable {
     private final Map<String, String> environment;
     private final Supplier<EventLog> events;
     private final Clock clock;
+    private final Supplier<@Nullable ProxySettings> proxy;
     private final List<CachingKeyProvider> caches = new ArrayList<>();
     private final Map<KeyProviderSettings, KeyProvider> ofPgTde = new HashMap<>();
     private @Nullable KmipClients kmip;
@@ -63,6 +65,19 @@ public final class KeyServers implements AutoCloseable {
             Map<String, String> environment,
             Supplier<EventLog> events,
             Clock clock) {
+        this(loops, files, random, environment, events, clock, () -> null);
+    }
+
+    /** @param proxy called when a client of Vault is made; returns null if none is configured */
+    public KeyServers(
+            Supplier<EventLoops> loops,
+            Scheduler files,
+            SecureRandom random,
+            Map<String, String> environment,
+            Supplier<EventLog> events,
+            Clock clock,
+            Supplier<@Nullable ProxySettings> proxy) {
+        this.proxy = proxy;
         this.loops = loops;
         this.files = files;
         this.random = random;
@@ -85,8 +100,15 @@ public final class KeyServers implements AutoCloseable {
                 settings.trust(),
                 VAULT_DEADLINE,
                 settings.dataDirectory());
-        VaultKeyProvider provider =
-                new VaultKeyProvider(settings.name(), place, () -> loops.get().connecting(), files, timers(), random);
+        ProxySettings through = proxy.get();
+        VaultKeyProvider provider = new VaultKeyProvider(
+                settings.name(),
+                place,
+                () -> loops.get().connecting(),
+                () -> through == null ? null : through.read(environment),
+                files,
+                timers(),
+                random);
         return new KeySource(RecipientKind.VAULT, provider, null, provider, provider);
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.cloud.CloudSettings.Login;
 import io.tidemark.sinks.cloud.CloudSettings.Vendor;
 import io.tidemark.sinks.cloud.CloudTools;
+import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -38,6 +39,8 @@ public final class CloudClient {
     public final AtomicReference<Duration> later = new AtomicReference<>(Duration.ZERO);
 
     public final List<X509Certificate> trusted = new ArrayList<>();
+
+    public final AtomicReference<HttpProxy> proxy = new AtomicReference<>();
 
     private final URI endpoint;
 
@@ -91,6 +94,8 @@ public final class CloudClient {
                         new SecureRandom(),
                         environment,
                         secret::get,
-                        List.copyOf(trusted)));
+                        List.copyOf(trusted),
+                        name -> false,
+                        proxy.get()));
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.heads.BackupNote;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.BackupKind;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -92,6 +93,13 @@ public final class BackupCommand implements Verb {
     boolean hold;
 
     @Option(
+            names = "--note",
+            paramLabel = "TEXT",
+            description = "One line of up to 200 characters that `tidemark info` and the page show with this backup.")
+    @Nullable
+    String note;
+
+    @Option(
             names = "--force",
             description =
                     "Begin even if another host is marked as taking a backup of this cluster. Only for a host that is gone.")
@@ -123,7 +131,8 @@ public final class BackupCommand implements Verb {
                     new BackupOperation.Wish(
                             full ? BackupKind.FULL : BackupKind.INCREMENTAL,
                             null,
-                            force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED));
+                            force ? BackupParts.Rivals.IGNORED : BackupParts.Rivals.RESPECTED,
+                            note == null ? "" : note));
             OnlineBackup.Request request = asked(context.configuration().backup());
             List<String> names = opened.all().stream().map(Repository::name).toList();
             if (!dryRun) {
@@ -159,7 +168,27 @@ public final class BackupCommand implements Verb {
                         + Printable.of(String.valueOf(why.getMessage())));
     }
 
+    private static void requireNote(String text) {
+        int length = text.codePointCount(0, text.length());
+        if (text.isBlank() || length > BackupNote.MOST_CHARACTERS) {
+            throw new UsageError("--note " + (text.isBlank() ? "is empty" : "has " + length + " characters")
+                    + ", expected 1 to " + BackupNote.MOST_CHARACTERS);
+        }
+        if (!Printable.of(text).equals(text)) {
+            throw new UsageError(
+                    "--note has a line break or another control character", "write it as one line of text");
+        }
+        // Java puts this character in place of bytes that it cannot decode.
+        if (text.indexOf(0xfffd) >= 0) {
+            throw new UsageError(
+                    "--note is not text in the encoding of this locale", "set LC_ALL=C.UTF-8, or use only ASCII");
+        }
+    }
+
     private void requireFitting() {
+        if (note != null) {
+            requireNote(note);
+        }
         if (directory != null && (checkpoint != null || maxRate != null || timeline != null || read != null)) {
             throw new UsageError(
                     "--checkpoint, --max-rate, --read and --timeline are for a running server, and have no effect with --from-directory");

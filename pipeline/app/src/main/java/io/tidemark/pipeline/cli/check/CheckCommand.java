@@ -9,6 +9,7 @@ import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.daemon.RunningDaemon;
+import io.tidemark.pipeline.daemon.notify.Destinations;
 import io.tidemark.pipeline.daemon.protocol.SocketPlace;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.console.CarriedConfiguration;
@@ -113,6 +114,7 @@ public final class CheckCommand implements Verb {
                                 context.configuration().daemon(),
                                 context.installation().libraries().resolve("tidemark-client"),
                                 service.status()),
+                        report -> new NotifyProbe(new Destinations(context), service).examine(report),
                         finding -> {
                             if (isExpected.test(finding)) {
                                 return;

@@ -77,6 +77,11 @@ public record ServiceProbe(ClusterSettings cluster, Path file, Mono<String> stat
                 && (!takesBackups() || isAnotherClusterIn(served)));
     }
 
+    boolean readsThisFile() {
+        return served().filter(served -> served.equals(file) || ServerSigns.isSame(served, file))
+                .isPresent();
+    }
+
     private boolean takesBackups() {
         return HostMetrics.takesBackups(await(status), cluster.name());
     }

@@ -7,6 +7,7 @@ import io.tidemark.pipeline.daemon.StatusReport;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.MetricsPort;
+import io.tidemark.pipeline.daemon.notify.Notifications;
 import io.tidemark.pipeline.daemon.protocol.Call;
 import io.tidemark.pipeline.daemon.protocol.CallOutcome;
 import io.tidemark.pipeline.daemon.protocol.Told;
@@ -42,6 +43,9 @@ final class ServedWork implements DaemonWork {
     /** Stays empty for a daemon in the background, because its slot would keep WAL after it has ended. */
     private final Disposable.Swap receivers = Disposables.swap();
 
+    /** Is given no configuration by a daemon in the background, which watches no repository. */
+    private final Notifications notifications;
+
     private volatile @Nullable Served served;
 
     private record Served(InForce<Service> service, ServedCalls calls) {}
@@ -57,6 +61,7 @@ final class ServedWork implements DaemonWork {
         this.metrics = new HostMetrics(
                 kind == Kind.SERVICE ? Range.EVERYTHING : Range.THIS_HOST, engine.clock(), engine.files());
         this.looking = metrics.start(engine.files());
+        this.notifications = new Notifications(metrics::now, events);
         this.port = kind == Kind.SERVICE ? new MetricsPort(metrics, events, engine.files()) : null;
         this.schedules = kind == Kind.SERVICE ? new ScheduledJobs(engine, backup, metrics.counting(notes)) : null;
         if (schedules != null) {
@@ -77,6 +82,7 @@ final class ServedWork implements DaemonWork {
                     configuration.file()); // The old receivers end first, because each slot serves one connection.
             receivers.update(Disposables.disposed());
             receivers.update(Receivers.start(next.context()));
+            notifications.follow(next.context());
         }
         Served now = served;
         if (now == null) {
@@ -107,7 +113,7 @@ final class ServedWork implements DaemonWork {
         if (port != null) {
             port.dispose();
         }
-        Mono<Void> backups = schedules == null ? Mono.empty() : schedules.end();
+        Mono<Void> backups = notifications.end().and(schedules == null ? Mono.empty() : schedules.end());
         Served now = served;
         return now == null
                 ? backups

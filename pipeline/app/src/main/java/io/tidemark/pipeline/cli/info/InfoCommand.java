@@ -61,7 +61,9 @@ public final class InfoCommand implements Verb {
                 throw new UsageError(
                         "not a backup label: \"" + Printable.of(label) + "\"", "`tidemark info` lists them");
             }
-            operation.backup(new BackupLabel(label), backup -> print(out, backup));
+            operation.backup(
+                    new BackupLabel(label),
+                    backup -> print(out, context.console().verbatim().text(), backup));
             return ExitCode.DONE;
         }
         List<Answer<Contents>> answers =
@@ -75,7 +77,7 @@ public final class InfoCommand implements Verb {
             health.lines().forEach(out::println);
             PrintStream verbatim = context.console().verbatim().text();
             for (String line : verbose || health.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
-                (InfoText.isRestorePoint(line) ? verbatim : out).println(line);
+                (InfoText.hasUsersText(line) ? verbatim : out).println(line);
             }
         }
         return exitCode(answers);
@@ -91,13 +93,13 @@ public final class InfoCommand implements Verb {
                 .orElse(ExitCode.DONE);
     }
 
-    private void print(PrintStream out, InfoOperation.OneBackup backup) {
+    private void print(PrintStream out, PrintStream verbatim, InfoOperation.OneBackup backup) {
         if (json) {
             out.println(Json.of(InfoReport.Detail.of(backup)));
             return;
         }
         InfoText.lines(backup.repository(), backup.detail(), backup.lastCommit())
-                .forEach(out::println);
+                .forEach(line -> (InfoText.hasUsersText(line) ? verbatim : out).println(line));
         Optional.ofNullable(backup.keys())
                 .ifPresent(system -> KeysAuditText.lines(system).forEach(out::println));
     }

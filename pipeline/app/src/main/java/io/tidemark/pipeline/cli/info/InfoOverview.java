@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.Timeline;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.cli.text.Amounts;
@@ -16,6 +17,9 @@ import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +52,7 @@ final class InfoOverview {
                     .forEach(point -> lines.add(
                             "  point       " + point.time() + "  " + Printable.of(String.join("", point.names()))));
             lines.add("");
-            table(system.backups()).forEach(line -> lines.add("  " + line.stripTrailing()));
+            table(system.backups(), contents.notes()).forEach(line -> lines.add("  " + line.stripTrailing()));
         }
         lines.add("");
         lines.add("Each backup restores alone. ADDED is what it did not share with earlier ones.");
@@ -73,7 +77,7 @@ final class InfoOverview {
                                 + " dead");
     }
 
-    private static List<String> table(List<Backup> backups) {
+    private static List<String> table(List<Backup> backups, Map<BackupLabel, String> notes) {
         TextTable table = new TextTable("BACKUP", "FINISHED", "TIMELINE", "ADDED", "NOTE");
         for (Backup backup : backups) {
             Header header = backup.header();
@@ -83,7 +87,9 @@ final class InfoOverview {
                         header == null ? "" : InfoHealth.time(header.stop().time()),
                         header == null ? "" : Long.toString(header.timeline().number()),
                         Amounts.size(backup.storedBytes()),
-                        note(backup));
+                        Stream.of(note(backup), Printable.of(notes.getOrDefault(backup.label(), "")))
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining("; ")));
             }
         }
         return table.lines();

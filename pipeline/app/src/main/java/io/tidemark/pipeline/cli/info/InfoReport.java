@@ -114,7 +114,7 @@ record InfoReport(
                             .map(one -> OfTimeline.of(one, keys))
                             .toList(),
                     system.backups().stream()
-                            .map(one -> OfBackup.of(one, system.damage(), keys))
+                            .map(one -> OfBackup.of(one, contents.notes().get(one.label()), system.damage(), keys))
                             .toList(),
                     contents.packs().get(system.system()),
                     ShownDamage.of(system.damage()),
@@ -219,10 +219,12 @@ record InfoReport(
             @Json.Inline @Nullable Extent extent,
             boolean held,
             boolean damaged,
+            @Json.IfPresent @Nullable String note,
             @Json.IfPresent @Nullable Instant expires,
             @Json.IfPresent @Nullable String problem,
             @Json.IfPresent AuditReport.@Nullable OfBackup pgTde) {
-        static OfBackup of(RootInfo.Backup one, KnownDamage damage, @Nullable AuditedSystem keys) {
+        static OfBackup of(
+                RootInfo.Backup one, @Nullable String note, KnownDamage damage, @Nullable AuditedSystem keys) {
             return new OfBackup(
                     one.label(),
                     one.state(),
@@ -231,6 +233,7 @@ record InfoReport(
                     Extent.of(one.header()),
                     one.held(),
                     damage.affects(one.label()),
+                    note,
                     one.expiring() == null ? null : one.expiring().until(),
                     one.problem(),
                     keysOf(one.label(), keys));
@@ -268,6 +271,7 @@ record InfoReport(
             BackupLabel label,
             @Json.IfPresent RootInfo.@Nullable State state,
             @Json.Inline @Nullable Complete complete,
+            @Json.IfPresent @Nullable String note,
             @Json.IfPresent AuditReport.@Nullable OfBackup pgTde) {
         static Detail of(InfoOperation.OneBackup backup) {
             BackupDetail detail = backup.detail();
@@ -294,6 +298,7 @@ record InfoReport(
                     detail.label(),
                     complete == null ? RootInfo.State.ABANDONED : null,
                     complete,
+                    detail.note().isEmpty() ? null : detail.note(),
                     keysOf(detail.label(), backup.keys()));
         }
     }

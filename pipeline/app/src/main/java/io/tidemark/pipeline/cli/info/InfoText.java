@@ -34,6 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -127,7 +128,7 @@ final class InfoText {
                 lines.add("  nothing is archived or backed up yet");
             }
             info.systems().forEach(system -> {
-                add(lines, system, contents.production());
+                add(lines, system, contents.production(), contents.notes());
                 add(lines, contents.packs().get(system.system()));
                 add(lines, system.damage());
                 add(lines, contents.recoverable().get(system.system()));
@@ -154,7 +155,8 @@ final class InfoText {
                 + " ago) on " + one.host() + ", " + one.verdict());
     }
 
-    private static void add(List<String> lines, Inventory system, Production production) {
+    private static void add(
+            List<String> lines, Inventory system, Production production, Map<BackupLabel, String> notes) {
         lines.add("  system      " + production.describe(system.system())
                 + (production.systems().size() > 1 && production.is(system.system()) && !production.isInDoubt()
                         ? " in use"
@@ -166,9 +168,11 @@ final class InfoText {
         if (system.backups().isEmpty()) {
             lines.add("    backup    none");
         }
-        system.backups()
-                .forEach(backup -> lines.add("    backup    " + text(backup)
-                        + (system.damage().affects(backup.label()) ? ", DAMAGED" : "")));
+        for (Backup backup : system.backups()) {
+            lines.add("    backup    " + text(backup) + (system.damage().affects(backup.label()) ? ", DAMAGED" : ""));
+            Optional.ofNullable(notes.get(backup.label()))
+                    .ifPresent(note -> lines.add("      note    " + Printable.of(note)));
+        }
         if (system.rivals() > 0) {
             lines.add("    conflict  " + Plural.of(system.rivals(), "WAL file")
                     + " arrived with different content than the stored ones");
@@ -221,9 +225,10 @@ final class InfoText {
                         "    point     " + point.time() + "  " + Printable.of(String.join("", point.names()))));
     }
 
-    /** Returns whether a line, also of {@link InfoOverview}, ends with a name that the user has chosen. */
-    static boolean isRestorePoint(String line) {
-        return line.stripLeading().startsWith("point ");
+    /** Returns whether a line, also of {@link InfoOverview}, may end with a user's own text: the name of a restore point, or a note. */
+    static boolean hasUsersText(String line) {
+        String first = line.stripLeading().split(" ", 2)[0];
+        return first.equals("point") || first.equals("note") || BackupLabel.isValid(first);
     }
 
     private static String period(@Nullable Instant from, @Nullable Instant until) {
@@ -309,6 +314,9 @@ final class InfoText {
         }
         BackupLabel parent = header.parent();
         lines.add("  kind        " + text(header));
+        if (!detail.note().isEmpty()) {
+            lines.add("  note        " + Printable.of(detail.note()));
+        }
         lines.add("  parent      " + (parent == null ? "none" : parent.value()));
         lines.add("  origin      " + header.origin() + ", node " + header.node());
         lines.add("  system      " + header.cluster().systemIdentifier() + ", PostgreSQL "

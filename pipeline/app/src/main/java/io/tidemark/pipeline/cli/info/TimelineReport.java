@@ -79,7 +79,12 @@ record TimelineReport(
                     lane.gaps(),
                     lane.backups().stream()
                             .map(one -> new Backup(
-                                    one.label(), one.kind(), one.end(), lane.isRestorable(one.end()), one.expiring()))
+                                    one.label(),
+                                    one.kind(),
+                                    one.end(),
+                                    lane.isRestorable(one.end()),
+                                    one.expiring(),
+                                    one.note()))
                             .toList(),
                     lane.restorePoints().stream()
                             .map(one -> new Point(one.name(), one.at(), one.lsn(), lane.isRestorable(one.at())))
@@ -98,7 +103,8 @@ record TimelineReport(
             BackupKind kind,
             Instant finished,
             boolean recoverable,
-            @Nullable Instant expires) {}
+            @Nullable Instant expires,
+            @Json.IfPresent @Nullable String note) {}
 
     record Point(String name, Instant time, Lsn lsn, boolean recoverable) {}
 

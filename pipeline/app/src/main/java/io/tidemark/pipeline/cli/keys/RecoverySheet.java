@@ -7,6 +7,7 @@ import io.tidemark.crypto.keyset.Recipient;
 import io.tidemark.crypto.keyset.RecoveryRecipient;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.engine.console.Printable;
@@ -96,6 +97,14 @@ public final class RecoverySheet {
         }
         lines.addAll(command(settings, ciphers(configuration)));
         lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
+        ProxySettings proxy = configuration.configuration().proxy();
+        if (proxy != null) {
+            lines.add("If the new host needs the proxy too, add --set " + ShellWord.of("proxy.url=" + proxy.url()));
+            if (proxy.password() != null) {
+                lines.add("  --set " + ShellWord.of("proxy.user=" + proxy.user())
+                        + " --set proxy.password=file:/PATH/password");
+            }
+        }
         lines.add("");
         lines.add(
                 "If pg_tde encrypts the cluster, that command needs pg_tde's key server or key ring. If these are lost,");

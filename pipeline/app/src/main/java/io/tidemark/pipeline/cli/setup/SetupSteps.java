@@ -17,6 +17,7 @@ import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
+import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
@@ -175,6 +176,15 @@ final class SetupSteps {
             line(
                     "recovery key",
                     privateKey == null ? "the one of " + installation.publicRecoveryKey() : privateKey.toString());
+            ProxySettings proxy = context.configuration().proxy();
+            if (proxy != null) {
+                line(
+                        "proxy",
+                        proxy.url()
+                                + (proxy.exceptions().isEmpty()
+                                        ? ""
+                                        : ", except for " + String.join(", ", proxy.exceptions())));
+            }
             installation.credentialFiles().forEach(file -> line("credentials", file + ", from the environment"));
             context.effective().lines().stream()
                     .filter(line -> line.key().matches("cluster\\.[^.]+\\.(backup\\.schedule|retention\\..*)")

@@ -109,8 +109,9 @@ public final class BackupOperation {
      * @param kind a full backup, or an incremental one if there is a backup to build on
      * @param slot the time in the schedule for which this backup is taken; null if a person asks for it
      * @param rivals what to do if another backup of the cluster says that it is running
+     * @param note stored with the backup; empty for none
      */
-    public record Wish(BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals) {}
+    public record Wish(BackupKind kind, @Nullable String slot, BackupParts.Rivals rivals, String note) {}
 
     /**
      * @param opened lent; at least one
@@ -228,7 +229,7 @@ public final class BackupOperation {
                                 new BackupTarget(repository.name(), repository.requirement(), repository.objects()))
                         .toList(),
                 wish.kind(),
-                new BackupParts.Claim(claim, wish.slot(), wish.rivals()),
+                new BackupParts.Claim(claim, wish.slot(), wish.rivals(), wish.note()),
                 opened.get(0).derivations()::pages,
                 new TdeAccess(
                         directory -> context.principalKeys(cluster, directory),

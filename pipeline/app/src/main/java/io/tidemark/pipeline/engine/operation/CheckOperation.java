@@ -85,8 +85,14 @@ public final class CheckOperation {
      *
      * @param archiveCommand that the server should have
      * @param scheduled checks whether a service on this host takes the cluster's backups
+     * @param notifications checks whether a service sends the configured messages
      */
-    public void run(ExpectedCommand archiveCommand, Probe scheduled, Probe daemon, Consumer<Finding> findings) {
+    public void run(
+            ExpectedCommand archiveCommand,
+            Probe scheduled,
+            Probe daemon,
+            Probe notifications,
+            Consumer<Finding> findings) {
         List<RepositorySettings> settings = context.configuration().repositories(List.of());
         List<CheckedRepository> repositories =
                 settings.stream().map(this::repository).toList();
@@ -106,6 +112,9 @@ public final class CheckOperation {
             run.add("schedule", scheduled);
         }
         run.add("daemon", daemon);
+        if (context.configuration().notifications().hasReceiver()) {
+            run.add("notifications", notifications);
+        }
         addServer(run, state, archiveCommand, keyServices);
         addRepositories(run, state.local().cache(), repositories);
         if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {

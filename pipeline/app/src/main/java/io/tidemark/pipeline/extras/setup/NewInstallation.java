@@ -7,6 +7,7 @@ import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.Names;
 import io.tidemark.pipeline.config.declaration.Setting;
 import io.tidemark.pipeline.config.declaration.Settings;
+import io.tidemark.pipeline.config.declaration.SiteSettings;
 import io.tidemark.pipeline.config.reading.ConfigurationDraft;
 import io.tidemark.pipeline.extras.migration.NewFile;
 import io.tidemark.pipeline.failure.StoreFailed;
@@ -78,6 +79,9 @@ public final class NewInstallation {
         if (repository.name().equals("s3")) {
             takeCredentials(environment);
         }
+        if (!draft.has(SiteSettings.PROXY_URL.key()) && usesHttp(repository)) {
+            ProxyVariables.in(environment).ifPresent(this::takeProxy);
+        }
         // A new repository has no hosts with an older Tidemark.
         set("backup.format", "2");
         set("keys.provider.box.file", repositoryKey().toString());
@@ -140,6 +144,23 @@ public final class NewInstallation {
         });
     }
 
+    private boolean usesHttp(RepositoryAddress repository) {
+        return List.of("s3", "azure", "gcs").stream()
+                        .anyMatch(kind -> draft.hasGroup("repository." + repository.name() + "." + kind))
+                || draft.hasGroup("notify")
+                || draft.hasGroup("proxy");
+    }
+
+    private void takeProxy(ProxyVariables proxy) {
+        proxy.settings().forEach(this::set);
+        String password = proxy.password();
+        if (password != null && !draft.has(SiteSettings.PROXY_PASSWORD.key())) {
+            Path place = file.resolveSibling("proxy.password");
+            credentials.put(place, password);
+            set(SiteSettings.PROXY_PASSWORD.key(), "file:" + place);
+        }
+    }
+
     public Path repositoryKey() {
         return file.resolveSibling("box.key");
     }
@@ -148,7 +169,7 @@ public final class NewInstallation {
         return file.resolveSibling("recovery.key.pub");
     }
 
-    /** Returns the files that get the bucket's credentials. */
+    /** Returns the files that get the credentials of the bucket and the proxy. */
     public Set<Path> credentialFiles() {
         return Collections.unmodifiableSet(credentials.keySet());
     }

@@ -65,8 +65,13 @@ public record BackupParts(
      * @param id the same for all backups that take the same lock on their host. If a backup finds an intent with its own id,
      *     the other process was killed, because the lock is free
      * @param slot which run of the schedule this backup is; null if a person started it
+     * @param note what that person has written about it, for the manifest; empty for nothing
      */
-    public record Claim(String id, @Nullable String slot, Rivals rivals) {}
+    public record Claim(String id, @Nullable String slot, Rivals rivals, String note) {
+        public Claim(String id, @Nullable String slot, Rivals rivals) {
+            this(id, slot, rivals, "");
+        }
+    }
 
     /** Returns the same parts for a full backup. */
     public BackupParts forFull() {

@@ -31,6 +31,7 @@ import io.tidemark.pipeline.backup.request.SourceFailure;
 import io.tidemark.pipeline.backup.request.TargetSet;
 import io.tidemark.pipeline.backup.tde.PlainTables;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
+import io.tidemark.pipeline.catalog.heads.BackupNote;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -344,6 +345,7 @@ public final class BackupRun implements AutoCloseable {
                 for (Map.Entry<String, String> note : new TreeMap<>(notes).entrySet()) {
                     common = common.with(note.getKey(), note.getValue());
                 }
+                common = BackupNote.into(common, parts.claim().note());
                 return LiveBytes.into(
                         ManifestFacts.of(common, header, footer, storedBytes(), frames), label, used, packing.used());
             });

@@ -86,7 +86,7 @@ public final class AzureAndGoogleSettings {
             null,
             Disclosure.OPEN,
             "How Azure keeps and bills objects. `Archive` is not allowed, because reading from it takes hours. Without it, the"
-                    + " account's default.",
+                    + " account's default. Streamed WAL and caches, which are soon deleted, get `Hot` in place of the tier that is named here.",
             "Cool");
     public static final Setting<Long> AZURE_PART_SIZE = new Setting<>(
             "repository.*.azure.part-size",
@@ -146,7 +146,8 @@ public final class AzureAndGoogleSettings {
             words("STANDARD", "NEARLINE", "COLDLINE", "ARCHIVE"),
             null,
             Disclosure.OPEN,
-            "How Google keeps and bills objects. All classes can be read at once. Without it, the bucket's default.",
+            "How Google keeps and bills objects. All classes can be read at once. Without it, the bucket's default."
+                    + " Streamed WAL and caches, which are soon deleted, get `STANDARD` in place of the class that is named here.",
             "NEARLINE");
     public static final Setting<Long> GCS_PART_SIZE = new Setting<>(
             "repository.*.gcs.part-size",

@@ -108,7 +108,8 @@ public final class BucketSettings {
             Disclosure.OPEN,
             "How the store keeps and bills objects. Archive classes are not allowed: reading from them takes hours, so a restore"
                     + " could not begin. For the same reason the optional archive tiers of `INTELLIGENT_TIERING` (Archive Access, Deep"
-                    + " Archive Access) must not be switched on in the bucket; `check` looks for them. Without it, the bucket's own class.",
+                    + " Archive Access) must not be switched on in the bucket; `check` looks for them. Without it, the bucket's own class."
+                    + " Streamed WAL and caches, which are soon deleted, get `STANDARD` in place of the class that is named here.",
             "STANDARD_IA");
 
     public static final Setting<Encryption> ENCRYPTION = new Setting<>(

@@ -351,6 +351,7 @@ public final class Settings {
         }
         all.addAll(LimitSettings.ALL);
         all.addAll(DaemonSettings.ALL);
+        all.addAll(SiteSettings.ALL);
         return List.copyOf(all);
     }
 

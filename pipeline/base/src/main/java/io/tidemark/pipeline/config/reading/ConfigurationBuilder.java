@@ -69,6 +69,7 @@ final class ConfigurationBuilder {
         for (String name : values.providers()) {
             keyValues.provider(name).ifPresent(settings -> providerSettings.put(name, settings));
         }
+        SiteValues site = new SiteValues(values);
         Configuration configuration = new Configuration(
                 clusterSettings,
                 repositorySettings,
@@ -102,6 +103,8 @@ final class ConfigurationBuilder {
                         values.required(DaemonSettings.START),
                         values.required(DaemonSettings.IDLE),
                         values.required(DaemonSettings.METRICS)),
+                site.proxy(),
+                site.notifications(),
                 defaultCluster());
         return new EffectiveConfiguration(configuration, values.lines(), remarks, file);
     }

@@ -60,6 +60,11 @@ final class UnknownSetting {
     }
 
     static String describe(String written, List<String> key) {
+        // A URL may be a secret. It becomes part of the key if the space after a colon is missing.
+        int url = written.indexOf("://");
+        if (url >= 0) {
+            return "no setting " + written.substring(0, url) + "://…; is a space missing after a colon?";
+        }
         Optional<String> form = ofForm(key);
         if (form.isPresent()) {
             return form.get();

@@ -11,6 +11,9 @@ import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
 import io.tidemark.pipeline.keys.KeysetAccess;
 import io.tidemark.pipeline.maintenance.keyset.KeysetStatus;
+import io.tidemark.sinks.AccessRefused;
+import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoreUnsuitable;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -53,6 +56,18 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
 
     private static void judge(ProbeReport report, CheckedRepository repository, KeysetStatus root, int newest) {
         Throwable failure = root.failure();
+        if (failure instanceof StoreUnavailable
+                || failure instanceof StoreUnsuitable
+                || failure instanceof AccessRefused) {
+            Finding away = Finding.failed("store", repository + ": ", failure);
+            report.add(
+                    away.hint() != null
+                            ? away
+                            : away.withHint(
+                                    "is the store running, and can this host reach it? Look at its address or mount, the firewall and proxy.url. This says nothing about the keys"));
+
+            return;
+        }
         if (failure != null) {
             report.add(Finding.failed(report.probe(), repository + ": ", failure));
             return;

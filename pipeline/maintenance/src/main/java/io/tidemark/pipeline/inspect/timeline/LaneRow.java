@@ -149,6 +149,7 @@ public record LaneRow(Instant at, @Nullable Instant until, Kind kind, String bri
                 + (backup.expiring() == null ? "" : ", deleted after " + DAY.format(backup.expiring()) + "")
                 + (backup.expiring() != null || lane.isRestorable(backup.end())
                         ? ""
-                        : ": cannot be restored, WAL that it needs is missing");
+                        : ": cannot be restored, WAL that it needs is missing")
+                + (backup.note() == null ? "" : "; note: " + backup.note());
     }
 }

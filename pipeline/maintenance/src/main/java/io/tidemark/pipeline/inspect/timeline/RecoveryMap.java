@@ -181,12 +181,19 @@ public record RecoveryMap(
     /**
      * @param end the first moment to which this backup can be restored
      * @param expiring when it may be deleted; null if no deletion is planned
+     * @param note what a person has written about it; null for nothing
      */
     public record Backup(
             BackupLabel label,
             BackupKind kind,
             Instant end,
-            @Nullable Instant expiring) {}
+            @Nullable Instant expiring,
+            @Nullable String note) {
+        /** Without a note. */
+        public Backup(BackupLabel label, BackupKind kind, Instant end, @Nullable Instant expiring) {
+            this(label, kind, end, expiring, null);
+        }
+    }
 
     /** Made by {@code pg_create_restore_point}. The name can be any text, and several restore points can have the same name. */
     public record RestorePoint(Instant at, Lsn lsn, String name) {}

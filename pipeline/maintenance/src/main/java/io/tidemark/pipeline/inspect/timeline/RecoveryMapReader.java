@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
@@ -123,6 +124,7 @@ public final class RecoveryMapReader {
     /** Returns the complete backups that ended on a timeline, ascending. Corrupt ones are left out. */
     static List<RecoveryMap.Backup> backups(Inventory system, TimelineId timeline) {
         List<RecoveryMap.Backup> all = new ArrayList<>();
+        Map<BackupLabel, String> notes = system.notes();
         for (RootInfo.Backup backup : system.backups()) {
             Header header = backup.header();
             if (header != null
@@ -132,7 +134,8 @@ public final class RecoveryMapReader {
                         backup.label(),
                         header.backup(),
                         header.stop().time(),
-                        backup.expiring() == null ? null : backup.expiring().until()));
+                        backup.expiring() == null ? null : backup.expiring().until(),
+                        notes.get(backup.label())));
             }
         }
         all.sort(Comparator.comparing(RecoveryMap.Backup::end));

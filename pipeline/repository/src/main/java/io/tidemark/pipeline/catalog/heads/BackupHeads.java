@@ -19,11 +19,14 @@ import io.tidemark.sinks.ObjectMissing;
 import io.tidemark.sinks.ObjectName;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -43,6 +46,9 @@ public final class BackupHeads {
     private final PackTable table;
     private final SortedMap<BackupLabel, Head> heads;
     private final Set<BackupLabel> cached;
+    /** The heads whose metadata this object has read. */
+    private final Map<BackupLabel, Head> described = new ConcurrentHashMap<>();
+
     private final Map<BackupLabel, RuntimeException> failures = new ConcurrentHashMap<>();
 
     public enum Depth {
@@ -104,6 +110,7 @@ public final class BackupHeads {
                         lines.get(0),
                         only(ManifestLine.Capture.class, lines),
                         table.add(only(Pack.class, lines)),
+                        null,
                         null));
     }
 
@@ -144,17 +151,33 @@ public final class BackupHeads {
     /** Returns what some backups need of their packs together. */
     public LiveBytes liveBytes(SealedObjects objects, List<BackupLabel> labels) {
         LiveBytes all = new LiveBytes();
-        awaitEach(live(objects, labels), one -> all.add(one.getValue(), packs(one.getKey())));
+        awaitEach(
+                described(objects, labels, Head::live),
+                one -> all.add(requireNonNull(one.getValue().live()), packs(one.getKey())));
         return all;
     }
 
-    private Flux<Map.Entry<BackupLabel, String>> live(SealedObjects objects, Collection<BackupLabel> labels) {
+    /** Returns the notes of the backups that have one. */
+    public Map<BackupLabel, String> notes(SealedObjects objects, List<BackupLabel> labels) {
+        Map<BackupLabel, String> notes = new HashMap<>();
+        awaitEach(
+                described(objects, labels, Head::note),
+                one -> notes.put(one.getKey(), requireNonNull(one.getValue().note())));
+        notes.values().removeIf(String::isEmpty);
+        return notes;
+    }
+
+    /** Emits heads that have a fact, and reads the metadata of those that lack it. Leaves out a manifest whose metadata cannot be read. */
+    private Flux<Map.Entry<BackupLabel, Head>> described(
+            SealedObjects objects, Collection<BackupLabel> labels, Function<Head, @Nullable String> fact) {
         return Flux.fromIterable(labels)
                 .transform(sideBySideInOrder(
-                        label -> Mono.justOrEmpty(head(label).live())
+                        label -> Mono.just(described.getOrDefault(label, head(label)))
+                                .filter(head -> fact.apply(head) != null)
                                 .switchIfEmpty(objects.facts(ObjectNames.manifest(system, label))
-                                        .map(LiveBytes::fact))
-                                .map(fact -> Map.entry(label, fact))
+                                        .map(head(label)::with)
+                                        .doOnNext(head -> described.put(label, head)))
+                                .map(head -> Map.entry(label, head))
                                 .onErrorComplete(Unreadable::isAboutOneObject),
                         AT_ONCE,
                         1));
@@ -165,16 +188,20 @@ public final class BackupHeads {
         if (heads.size() - cached.size() <= MOST_NEW) {
             return;
         }
-        HeadIndex.Content headers = HeadIndex.Content.empty();
-        heads.forEach((label, head) -> headers.heads().put(label, head.with(List.of(), null)));
-        new HeadIndex(objects, system, Depth.HEADERS).replace(headers, now);
         HeadIndex.Content packs = HeadIndex.Content.empty();
         awaitEach(
-                live(objects, heads.keySet()),
+                described(objects, heads.keySet(), head -> head.note() == null ? null : head.live()),
                 one -> packs.heads()
                         .put(
                                 one.getKey(),
-                                head(one.getKey()).with(packs.table().add(packs(one.getKey())), one.getValue())));
+                                one.getValue()
+                                        .with(
+                                                packs.table().add(packs(one.getKey())),
+                                                one.getValue().live())));
+        HeadIndex.Content headers = HeadIndex.Content.empty();
+        heads.forEach((label, head) ->
+                headers.heads().put(label, described.getOrDefault(label, head).with(List.of(), null)));
+        new HeadIndex(objects, system, Depth.HEADERS).replace(headers, now);
         new HeadIndex(objects, system, Depth.PACKS).replace(packs, now);
     }
 

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.catalog.heads;
 
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
+import io.tidemark.pipeline.catalog.pack.LiveBytes;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +12,20 @@ import org.jspecify.annotations.Nullable;
  * @param version size and date of the object, as it was listed before it was read
  * @param first the header, or the line of an abandoned backup
  * @param live the fact of {@code LiveBytes}; null if it was not read
+ * @param note that of {@link BackupNote}; null if it was not read
  */
 record Head(
         String version,
         ManifestLine first,
         List<ManifestLine.Capture> captures,
         List<PackTable.Range> packs,
-        @Nullable String live) {
+        @Nullable String live,
+        @Nullable String note) {
     Head with(List<PackTable.Range> otherPacks, @Nullable String otherLive) {
-        return new Head(version, first, captures, otherPacks, otherLive);
+        return new Head(version, first, captures, otherPacks, otherLive, note);
+    }
+
+    Head with(Facts facts) {
+        return new Head(version, first, captures, packs, LiveBytes.fact(facts), BackupNote.of(facts));
     }
 }

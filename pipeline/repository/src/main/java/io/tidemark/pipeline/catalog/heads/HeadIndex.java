@@ -72,7 +72,8 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
                 ranges.stream()
                         .map(row -> new PackTable.Range((int) row[0], (int) row[1]))
                         .toList(),
-                json.textOrNull("live"));
+                json.textOrNull("live"),
+                json.has("note") ? json.textOrNull("note") : null);
     }
 
     private static byte[] text(Content content) {
@@ -112,7 +113,7 @@ record HeadIndex(SealedObjects objects, SystemIdentifier system, BackupHeads.Dep
             for (PackTable.Range range : head.packs()) {
                 out.beginArray().value(range.first()).value(range.end()).endArray();
             }
-            out.endArray().name("live").value(head.live());
+            out.endArray().name("live").value(head.live()).name("note").value(head.note());
         });
     }
 

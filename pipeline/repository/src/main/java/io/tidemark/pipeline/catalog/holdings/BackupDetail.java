@@ -5,6 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
+import io.tidemark.pipeline.catalog.heads.BackupNote;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
@@ -17,21 +18,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param header null for an abandoned backup
  * @param storedBytes total length of the packs that the backup needs, those of earlier backups included
+ * @param note empty if the backup has none
  */
 public record BackupDetail(
         BackupLabel label,
         ManifestLine.@Nullable Header header,
         ManifestLine.@Nullable Footer footer,
-        long storedBytes) {
+        long storedBytes,
+        String note) {
 
     /** Reads the whole manifest of a backup; empty if the repository has no manifest of that label. */
     public static Optional<BackupDetail> of(Repository repository, BackupLabel label) {
         return awaitOptional(Systems.of(repository.store())
                 .transform(inTurn(system -> repository.store().stat(ObjectNames.manifest(system, label)), 1))
                 .next()
-                .flatMap(found -> ManifestReader.lines(
-                                repository.objects().file(found.name()), found.name() + " in " + repository)
-                        .reduce(new BackupDetail(label, null, null, 0), BackupDetail::with)));
+                .flatMap(found -> repository
+                        .objects()
+                        .facts(found.name())
+                        .flatMap(facts -> ManifestReader.lines(
+                                        repository.objects().file(found.name()), found.name() + " in " + repository)
+                                .reduce(
+                                        new BackupDetail(label, null, null, 0, BackupNote.of(facts)),
+                                        BackupDetail::with))));
     }
 
     private BackupDetail with(ManifestLine line) {
@@ -39,6 +47,7 @@ public record BackupDetail(
                 label,
                 line instanceof ManifestLine.Header found ? found : header,
                 line instanceof ManifestLine.Footer found ? found : footer,
-                storedBytes + (line instanceof ManifestLine.Pack pack ? pack.objectLength() : 0));
+                storedBytes + (line instanceof ManifestLine.Pack pack ? pack.objectLength() : 0),
+                note);
     }
 }

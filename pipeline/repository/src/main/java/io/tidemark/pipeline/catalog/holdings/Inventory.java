@@ -243,6 +243,16 @@ public final class Inventory {
                 })));
     }
 
+    /** Returns the notes of the complete backups that have one. */
+    public Map<BackupLabel, String> notes() {
+        return heads().notes(
+                        objects,
+                        backups().stream()
+                                .filter(backup -> backup.header() != null)
+                                .map(Backup::label)
+                                .toList());
+    }
+
     /** Returns the WAL that was removed on purpose. If a part of it is in the repository, somebody may have brought it back. */
     public ExpiredWal expiredWal() {
         return expiredWal.get();

@@ -40,6 +40,15 @@ public final class ObjectNames {
                 .orElse(null);
     }
 
+    /** Returns whether an object is deleted or replaced within minutes or days: a piece of streamed WAL, a part of the index, or a list of verified objects. */
+    public static boolean isShortLived(ObjectName name) {
+        String text = name.value();
+        int belowSystem = text.indexOf('/') + 1;
+        return text.startsWith("index/")
+                || text.startsWith("stream/", belowSystem)
+                || text.startsWith("verified/", belowSystem);
+    }
+
     public static ObjectName generation(int number) {
         return new CatalogName.KeysetGeneration(number).objectName();
     }

@@ -13,11 +13,14 @@ import io.netty.handler.ssl.SslHandler;
 import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -49,29 +52,43 @@ final class VaultExchange {
      *
      * @param request lent until the end
      * @param tls null for http
+     * @param proxy null if the address is that of Vault itself. Only with TLS
      * @param connectTimeout for this address
      */
-    Mono<VaultAnswer> run(VaultRequest request, InetAddress address, @Nullable KmipTls tls, Duration connectTimeout) {
+    Mono<VaultAnswer> run(
+            VaultRequest request,
+            InetAddress address,
+            @Nullable KmipTls tls,
+            @Nullable HttpProxy proxy,
+            Duration connectTimeout) {
         return Mono.create(sink -> {
             AnswerHandler answers = new AnswerHandler(place.authority(), sink);
-            ChannelFuture connected = bootstrap(tls, answers)
+            Consumer<Channel> handlers = proxy == null || tls == null
+                    ? channel -> addHandlers(channel, tls, answers)
+                    : channel -> channel.pipeline().addLast(new ProxyTunnel(proxy, place, sink::error, () -> {
+                        addHandlers(channel, tls, answers);
+                        begin(channel, tls, request, sink);
+                    }));
+            ChannelFuture connected = bootstrap(handlers)
                     .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
-                    .connect(new InetSocketAddress(address, place.port()));
+                    .connect(new InetSocketAddress(address, proxy == null ? place.port() : proxy.port()));
             MonoSink<VaultAnswer> closing = sink.onDispose(() -> close(connected.channel()));
             connected.addListener(done -> {
                 if (!done.isSuccess()) {
-                    closing.error(unreachable(done.cause()));
+                    closing.error(
+                            proxy == null
+                                    ? unreachable(done.cause())
+                                    : ProxyTunnel.failure(proxy, place, SystemWords.of(done.cause())));
                 } else if (tls == null) {
                     send(connected.channel(), request, closing);
-                } else {
+                } else if (proxy == null) {
                     begin(connected.channel(), tls, request, closing);
                 }
             });
         });
     }
 
-    /** Handlers in order: TLS, HTTP, the answer. */
-    private Bootstrap bootstrap(@Nullable KmipTls tls, AnswerHandler answers) {
+    private Bootstrap bootstrap(Consumer<Channel> handlers) {
         return connecting
                 .get()
                 .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
@@ -79,17 +96,19 @@ final class VaultExchange {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        if (tls != null) {
-                            channel.pipeline()
-                                    .addLast("tls", tls.newHandler(channel.alloc(), place.host(), place.port(), tasks));
-                        }
-                        channel.pipeline()
-                                .addLast(
-                                        "http",
-                                        new HttpResponseDecoder(MOST_LINE_BYTES, MOST_HEADER_BYTES, MOST_CHUNK_BYTES))
-                                .addLast("answer", answers);
+                        handlers.accept(channel);
                     }
                 });
+    }
+
+    /** Handlers in order: TLS, HTTP, the answer. */
+    private void addHandlers(Channel channel, @Nullable KmipTls tls, AnswerHandler answers) {
+        if (tls != null) {
+            channel.pipeline().addLast("tls", tls.newHandler(channel.alloc(), place.host(), place.port(), tasks));
+        }
+        channel.pipeline()
+                .addLast("http", new HttpResponseDecoder(MOST_LINE_BYTES, MOST_HEADER_BYTES, MOST_CHUNK_BYTES))
+                .addLast("answer", answers);
     }
 
     /** Sends the request only after the server's certificate was checked. */

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
 import io.tidemark.pipeline.keys.provider.PrincipalKeyStore;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.security.SecureRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +52,24 @@ public final class VaultKeyProvider implements KeyProvider, KeyCreator, Principa
             Scheduler files,
             Scheduler timers,
             SecureRandom random) {
+        this(name, place, connecting, () -> null, files, timers, random);
+    }
+
+    /** @param proxy called for each request, and may block; returns null for none */
+    public VaultKeyProvider(
+            String name,
+            VaultPlace place,
+            Supplier<Bootstrap> connecting,
+            Supplier<@Nullable HttpProxy> proxy,
+            Scheduler files,
+            Scheduler timers,
+            SecureRandom random) {
         this.name = name;
         this.place = place;
         this.refusals = new VaultRefusals(name, place);
         this.session = new VaultSession(
                 place,
-                new VaultTransport(place, new VaultExchange(connecting, place, files::schedule), files, timers),
+                new VaultTransport(place, new VaultExchange(connecting, place, files::schedule), proxy, files, timers),
                 refusals,
                 files,
                 new TimeLimit(place.deadline(), timers));

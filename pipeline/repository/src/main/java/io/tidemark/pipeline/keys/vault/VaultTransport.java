@@ -4,11 +4,13 @@ import io.tidemark.kmip.tls.KmipTls;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.KeysFailed.Reason;
 import io.tidemark.pipeline.keys.provider.TimeLimit;
+import io.tidemark.sinks.proxy.HttpProxy;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -20,11 +22,18 @@ final class VaultTransport {
 
     private final VaultPlace place;
     private final VaultExchange exchange;
+    private final Supplier<@Nullable HttpProxy> proxy;
     private final Scheduler files;
     private final TimeLimit limit;
 
     /** @param timers measure the time limit. Their work does not block */
-    VaultTransport(VaultPlace place, VaultExchange exchange, Scheduler files, Scheduler timers) {
+    VaultTransport(
+            VaultPlace place,
+            VaultExchange exchange,
+            Supplier<@Nullable HttpProxy> proxy,
+            Scheduler files,
+            Scheduler timers) {
+        this.proxy = proxy;
         this.place = place;
         this.exchange = exchange;
         this.files = files;
@@ -49,7 +58,8 @@ final class VaultTransport {
     }
 
     private Mono<VaultAnswer> send(VaultRequest request, Way way, int nth) {
-        Mono<VaultAnswer> answer = exchange.run(request, way.addresses().get(nth), way.tls(), connectTimeout());
+        Mono<VaultAnswer> answer =
+                exchange.run(request, way.addresses().get(nth), way.tls(), way.proxy(), connectTimeout());
         return nth + 1 == way.addresses().size()
                 ? answer
                 : answer.onErrorResume(
@@ -61,16 +71,25 @@ final class VaultTransport {
         return CONNECT.compareTo(place.deadline()) < 0 ? CONNECT : place.deadline();
     }
 
-    private record Way(@Nullable KmipTls tls, List<InetAddress> addresses) {}
+    /** @param addresses those of the proxy, if there is one */
+    private record Way(@Nullable KmipTls tls, @Nullable HttpProxy proxy, List<InetAddress> addresses) {}
 
     /** Reads the certificates and resolves the name. Blocks. */
     private Way way() {
         KmipTls tls = place.isTls() ? VaultTls.read(place) : null;
+        // Without TLS, a proxy would see the token and the keys.
+        HttpProxy configured = tls == null ? null : proxy.get();
+        HttpProxy through = configured != null && configured.serves(place.address()) ? configured : null;
+        String host = through == null ? place.host() : through.host();
         try {
-            List<InetAddress> addresses = List.of(InetAddress.getAllByName(place.host()));
-            return new Way(tls, addresses.subList(0, Math.min(MOST_ADDRESSES, addresses.size())));
+            List<InetAddress> addresses = List.of(InetAddress.getAllByName(host));
+            return new Way(tls, through, addresses.subList(0, Math.min(MOST_ADDRESSES, addresses.size())));
         } catch (UnknownHostException unknown) {
-            throw new KeysFailed(Reason.UNREACHABLE, "the name " + place.host() + " has no address", null, unknown);
+            throw new KeysFailed(
+                    Reason.UNREACHABLE,
+                    "the name " + host + " has no address",
+                    through == null ? null : "is proxy.url right?",
+                    unknown);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.keys.vault;
 
 import static io.tidemark.pipeline.keys.Await.one;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.netty.handler.ssl.JdkSslContext;
@@ -18,6 +19,8 @@ import io.tidemark.pipeline.keys.provider.KeyFiles;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.postgres.testing.TestAuthority;
 import io.tidemark.pipeline.postgres.wire.EventLoops;
+import io.tidemark.sinks.proxy.HttpProxy;
+import io.tidemark.sinks.testing.Tinyproxy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -29,6 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +64,51 @@ class VaultTlsTest {
             assertThat(key.bytes().copy(KeyAccess.insecure())).isEqualTo(new byte[32]);
             key.close();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void fetch_throughAProxy_stillChecksTheCertificate() throws Exception {
+        try (Tinyproxy proxy = new Tinyproxy(directory);
+                ScriptedVault vault = new ScriptedVault(authority.server(authority.issue("vault", "ip:127.0.0.1")))) {
+            vault.put("tidemark-prod", new byte[32]);
+
+            one(through(proxy.with(Tinyproxy.PASSWORD, "127.0.0.1"), vault, authority)
+                            .fetch(KEY))
+                    .close();
+            assertThat(proxy.requestsFor(vault.port())).isZero();
+            one(through(proxy.with(Tinyproxy.PASSWORD), vault, authority).fetch(KEY))
+                    .close();
+            assertThat(proxy.requestsFor(vault.port())).isPositive();
+
+            assertThatThrownBy(() -> one(
+                            through(proxy.with("mistyped"), vault, authority).fetch(KEY)))
+                    .hasMessageContaining("through the proxy")
+                    .hasMessageContaining("status 40");
+            assertThatThrownBy(() -> one(through(proxy.with(Tinyproxy.PASSWORD), vault, new TestAuthority("other"))
+                            .fetch(KEY)))
+                    .hasMessageContaining("no TLS with");
+        }
+    }
+
+    private VaultKeyProvider through(HttpProxy proxy, ScriptedVault vault, TestAuthority trusted) {
+        KeyFiles token = new KeyFiles(directory.resolve("token"));
+        token.write("s.first\n");
+        VaultPlace place = new VaultPlace(
+                URI.create("https://127.0.0.1:" + vault.port()),
+                "secret",
+                token.path(),
+                null,
+                trust(trusted),
+                Duration.ofSeconds(20));
+        return new VaultKeyProvider(
+                "under-test",
+                place,
+                LOOPS::connecting,
+                () -> proxy,
+                Schedulers.boundedElastic(),
+                Schedulers.parallel(),
+                new SecureRandom());
     }
 
     @Test

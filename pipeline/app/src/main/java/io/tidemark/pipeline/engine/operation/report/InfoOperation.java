@@ -47,6 +47,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
      *
      * @param recoverable for each system, the moments to which it can be restored
      * @param packs for each system, the size of the packs that its kept backups name
+     * @param notes of the backups that have one
      * @param keys pg_tde's keys; empty if they were not asked for
      * @param production as all repositories together show it
      */
@@ -54,11 +55,12 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
             RootInfo info,
             Map<SystemIdentifier, Recoverable> recoverable,
             Map<SystemIdentifier, LiveBytes.Total> packs,
+            Map<BackupLabel, String> notes,
             List<AuditedSystem> keys,
             Rehearsals rehearsals,
             Production production) {
         private Contents with(Production all) {
-            return new Contents(info, recoverable, packs, keys, rehearsals.only(all::isSubjectOf), all);
+            return new Contents(info, recoverable, packs, notes, keys, rehearsals.only(all::isSubjectOf), all);
         }
     }
 
@@ -108,7 +110,9 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
         Production production = Production.of(own, local);
         Map<SystemIdentifier, LiveBytes.Total> packs = new HashMap<>();
         Map<SystemIdentifier, Recoverable> moments = new HashMap<>();
+        Map<BackupLabel, String> notes = new HashMap<>();
         for (Inventory system : info.systems()) {
+            notes.putAll(system.notes());
             packs.put(
                     system.system(),
                     system.headsWithPacks()
@@ -124,6 +128,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                 info,
                 moments,
                 packs,
+                notes,
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
                 Rehearsals.ifAllowed(opened.objects(), context.clock().instant(), production::isSubjectOf),
                 production);
