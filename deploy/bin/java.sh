@@ -26,6 +26,7 @@ if [ "$verb" = demo ] && [ -f "$bin/../../pom.xml" ] && [ ! -d "$lib/../demo" ];
     echo "tidemark: this source tree is not built yet, so Maven builds it first" >&2
     build_for_demo | show_progress >&2 || give_up 70 "the build failed: see above"
     echo "tidemark: built" >&2
+    echo "tidemark: this build has no class data, so each command starts slowly. To make them: $bin/tidemark-class-data" >&2
 fi
 
 # Chooses the newest Java. The version is read from its "release" file, so that no Java must be started.
@@ -77,7 +78,9 @@ refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*
 options=-XX:CompileCommand=quiet
 scale=0.002
 case $verb in
-    backup | scheduled-backup | restore | rehearse | extract | patroni | verify) mostly_native=yes ;;
+    backup | scheduled-backup | restore | rehearse | extract | patroni | verify | receive | daemon) mostly_native=yes ;;
+    # These commands read little, and end before the optimizing compiler pays off.
+    info | config | completion) options="$options -XX:TieredStopAtLevel=1" mostly_native='' ;;
     *) mostly_native='' ;;
 esac
 if [ -n "$mostly_native" ]; then

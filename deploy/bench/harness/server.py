@@ -42,6 +42,16 @@ CREATE SEQUENCE later START {rows} INCREMENT 1;
 SELECT nextval('later');
 """
 
+# Each table has an index, and a TOAST table with its index.
+TABLES = """
+DO $$ BEGIN
+  FOR i IN 1..{tables} LOOP
+    EXECUTE format('CREATE TABLE small%s (i int PRIMARY KEY, s text); INSERT INTO small%1$s VALUES (1, md5(%1$s::text))', i);
+    IF i % 200 = 0 THEN COMMIT; END IF;
+  END LOOP;
+END $$
+"""
+
 # One half of the WAL is pgbench's own transaction, whose rows are mostly blanks; this is the other half.
 READINGS = """
 \\set id random(1, {rows})
@@ -150,9 +160,10 @@ class Inputs:
     The skeleton has the parts of a data directory that archive_command and restore_command need: pg_control, and all segments in pg_wal.
     """
 
-    def __init__(self, work, binaries, clients, encrypted, segment_mib, count, scale, rows):
+    def __init__(self, work, binaries, clients, encrypted, segment_mib, count, scale, rows, tables=0):
         self.encrypted = encrypted
-        self.directory = os.path.join(work, f"inputs-{segment_mib}" + ("-pg_tde" if encrypted else ""))
+        self.directory = os.path.join(work, f"inputs-{segment_mib}" + ("-pg_tde" if encrypted else "") + (f"-{tables}" if tables else ""))
+        self.tables = tables
         self.data = os.path.join(self.directory, "data")
         self.skeleton = os.path.join(self.directory, "skeleton")
         self.readings = os.path.join(self.directory, "readings.sql")
@@ -192,6 +203,7 @@ class Inputs:
             server.pgbench("-i", "-q", "-s", str(self.wanted["scale"]))
             server.sql(BULK.format(rows=self.wanted["rows"]))
             server.sql("VACUUM ANALYZE")
+            server.sql(TABLES.format(tables=self.tables))
             kept = os.path.join(self.directory, "segments")
             os.makedirs(kept)
             server.archive_with(f'exec cp "$1" "{kept}"')

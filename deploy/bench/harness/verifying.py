@@ -1,7 +1,7 @@
 """The scenario that reads a repository back."""
 
 from .scenarios import Backup, Scenario
-from .tools import Tool
+from .tools import Tidemark, Tool
 
 
 class Verify(Scenario):
@@ -30,3 +30,12 @@ class Verify(Scenario):
 
     def extra(self, tool: Tool) -> dict[str, int]:
         return {"stored": tool.stored()}
+
+
+class VerifyQuick(Verify):
+    """Only compares what is stored with its checksums, which is all that pgBackRest's verify does."""
+
+    name = "verify-quick"
+
+    def commands(self, tool: Tool, number: int) -> list[str]:
+        return [tool.verify() + (" --quick" if isinstance(tool, Tidemark) else "")]

@@ -17,6 +17,15 @@ final class Backups {
 
     /** Takes a full or an incremental backup of production, from its files or over the connection. */
     static void online(History history) throws IOException, SQLException {
+        if (history.layout().summaries() && history.isHealthy()) {
+            // Most steps restart the server or change its timeline, and the next backup then cannot use summaries.
+            one(history);
+            Writes.rows(history);
+        }
+        one(history);
+    }
+
+    private static void one(History history) throws IOException, SQLException {
         if (history.layout().summaries()) {
             // This sets bits in the visibility maps. Summaries of PostgreSQL before 17.11 do not say when they are
             // cleared again.

@@ -38,7 +38,9 @@ final class Rot {
         byte[] sound = Files.readAllBytes(object);
         harm(history, object, sound);
 
-        assertThat(history.tidemark(VERIFY).exit())
+        // Half of the objects are harmed before a quick run, which must find the same.
+        assertThat(history.tidemark(sound.length % 2 == 0 ? VERIFY : History.words(VERIFY, "--quick"))
+                        .exit())
                 .as("the exit code of verify")
                 .isEqualTo(4);
         if (hasSecond && history.random().nextBoolean()) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline;
 
 import io.tidemark.pipeline.cli.BugReport;
 import io.tidemark.pipeline.cli.ExitCodeReport;
+import io.tidemark.pipeline.cli.QuickAnswers;
 import io.tidemark.pipeline.cli.command.CommandWords;
 import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.ExitCode;
@@ -51,6 +52,8 @@ public final class Main {
         // At its first buffer, Netty's allocator registers events with the flight recorder. That takes a quarter of the
         // processor time of archive-push (JDK 17, class data shared: 970 ms with it, 690 ms without).
         System.setProperty("io.netty.jfr.enabled", "false");
+        // picocli would load the classes of all types that it can convert. No option has one of these.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         System.exit(new Main(args, Console.standard(System.getenv(), Verbosity.NORMAL)).run());
     }
 
@@ -63,7 +66,7 @@ public final class Main {
     /** Runs the command. Every failure, also an error of the JVM, becomes an exit code that the caller understands. */
     private int answer() {
         try {
-            ExitCode code = await(Wiring.parse(args));
+            ExitCode code = QuickAnswers.print(args, console) ? ExitCode.DONE : await(Wiring.parse(args));
             if (console.out().checkError()) {
                 throw new StoreFailed("standard output could not be written");
             }

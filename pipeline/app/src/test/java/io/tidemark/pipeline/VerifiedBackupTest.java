@@ -1,6 +1,8 @@
 package io.tidemark.pipeline;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,6 +41,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.ReadOnlyStore;
 import io.tidemark.sinks.StoreUnavailable;
+import io.tidemark.sinks.StoredObject;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -232,6 +235,51 @@ final class VerifiedBackupTest {
                 .isEqualTo(List.of(older));
         assertThat(new Inventory(shelf.objects(), Shelf.SYSTEM).damage().affects(newer))
                 .isFalse();
+    }
+
+    @Test
+    void quickRun_readsEverything_andRecordsNothing() {
+        bench.run();
+        archive(wal(30_000), 0, 3);
+        List<ObjectName> before = awaitList(store.list("").map(StoredObject::name));
+
+        VerifyReport quick = verify(shelf, store, Share.WHOLE, VerifyRequest.Digests.NONE);
+
+        assertThat(quick.isQuick()).isTrue();
+        assertThat(damage(quick)).isEmpty();
+        assertThat(awaitList(store.list("").map(StoredObject::name))).isEqualTo(before);
+        assertThat(quick.objects()).isEqualTo(verify().objects());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/pack/", "/manifest", "/wal/"})
+    void quickRun_thatMeetsAChangedByte_saysWhatAFullRunSays(String kind) {
+        bench.run();
+        archive(wal(30_000), 0, 3);
+        StoredObject object = await(
+                store.list("").filter(one -> one.name().value().contains(kind)).last());
+        flip(object.name(), (int) object.sizeBytes() - 20);
+
+        VerifyReport quick = verify(shelf, store, Share.WHOLE, VerifyRequest.Digests.NONE);
+
+        assertThat(quick.isQuick()).isFalse();
+        assertThat(damage(quick))
+                .extracting(damage -> damage.object().objectName())
+                .containsExactly(object.name());
+        assertThat(quick.damage().findings()).isEqualTo(verify().damage().findings());
+    }
+
+    @Test
+    void quickRun_doesNotEndARecordOfDamageThatItCannotSee() {
+        MemoryStore other = new MemoryStore();
+        Shelf second = bench.shelf("second", other, Requirement.REQUIRED);
+        bench.run();
+        assertThat(damage(verify(second, other, Share.WHOLE, VerifyRequest.Digests.NONE)))
+                .isEmpty();
+        assertThat(damage(verify(second, other, Share.WHOLE))).isNotEmpty();
+
+        assertThat(damage(verify(second, other, Share.WHOLE, VerifyRequest.Digests.NONE)))
+                .isNotEmpty();
     }
 
     private void flip(ObjectName object, int at) {

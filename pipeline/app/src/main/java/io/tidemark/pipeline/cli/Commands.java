@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.pipeline.cli.archive.ArchiveGetCommand;
 import io.tidemark.pipeline.cli.archive.ArchivePushCommand;
 import io.tidemark.pipeline.cli.archive.HandParser;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
@@ -45,35 +48,54 @@ import picocli.CommandLine.ParseResult;
 public final class Commands {
     private Commands() {}
 
-    /** Returns all commands, in the groups and in the order in which the help shows them. */
-    static Map<String, List<Object>> all() {
-        Map<String, List<Object>> groups = new LinkedHashMap<>();
-        groups.put("Try it", List.of(new DemoCommand()));
-        groups.put(
-                "Set up", List.of(new SetupCommand(), new InitCommand(), new ConfigCommand(), new CompletionCommand()));
-        groups.put(
-                "Archiving, run by PostgreSQL",
-                List.of(new ArchivePushCommand(), new ArchiveGetCommand(), new ReceiveCommand(), new DaemonCommand()));
-        groups.put(
-                "Back up and restore",
-                List.of(
-                        new BackupCommand(),
-                        new RestoreCommand(),
-                        new ExtractCommand(),
-                        new PatroniCommand(),
-                        new InfoCommand(),
-                        new TimelineCommand()));
-        groups.put("Check", List.of(new CheckCommand(), new VerifyCommand(), new RehearseCommand()));
-        groups.put(
-                "Maintain repositories",
-                List.of(new ExpireCommand(), new WalCommand(), new CopyCommand(), new RepairCommand()));
-        groups.put("Manage keys", List.of(new KeysCommand(), new KmipCommand(), new TdeCommand()));
+    /** Returns the names of all commands, in the groups and in the order in which the help shows them. */
+    static Map<String, List<String>> all() {
+        Map<String, List<String>> groups = new LinkedHashMap<>();
+        groups.put("Try it", List.of("demo"));
+        groups.put("Set up", List.of("setup", "init", "config", "completion"));
+        groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
+        groups.put("Back up and restore", List.of("backup", "restore", "extract", "patroni", "info", "timeline"));
+        groups.put("Check", List.of("check", "verify", "rehearse"));
+        groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
+        groups.put("Manage keys", List.of("keys", "kmip", "tde"));
         return groups;
+    }
+
+    /** Returns a new command; null for an unknown name. Java loads only the class of that command. */
+    private static @Nullable Object named(String name) {
+        return switch (name) {
+            case "demo" -> new DemoCommand();
+            case "setup" -> new SetupCommand();
+            case "init" -> new InitCommand();
+            case "config" -> new ConfigCommand();
+            case "completion" -> new CompletionCommand();
+            case "archive-push" -> new ArchivePushCommand();
+            case "archive-get" -> new ArchiveGetCommand();
+            case "receive" -> new ReceiveCommand();
+            case "daemon" -> new DaemonCommand();
+            case "backup" -> new BackupCommand();
+            case "restore" -> new RestoreCommand();
+            case "extract" -> new ExtractCommand();
+            case "patroni" -> new PatroniCommand();
+            case "info" -> new InfoCommand();
+            case "timeline" -> new TimelineCommand();
+            case "check" -> new CheckCommand();
+            case "verify" -> new VerifyCommand();
+            case "rehearse" -> new RehearseCommand();
+            case "expire" -> new ExpireCommand();
+            case "wal" -> new WalCommand();
+            case "copy" -> new CopyCommand();
+            case "repair" -> new RepairCommand();
+            case "keys" -> new KeysCommand();
+            case "kmip" -> new KmipCommand();
+            case "tde" -> new TdeCommand();
+            default -> null;
+        };
     }
 
     static CommandLine commandLine() {
         List<Object> commands = new ArrayList<>();
-        all().values().forEach(commands::addAll);
+        all().values().forEach(names -> names.forEach(name -> commands.add(requireNonNull(named(name)))));
         commands.add(new ManPagesCommand());
         commands.add(new ScheduledBackupCommand());
         return commandLine(commands);
@@ -91,15 +113,8 @@ public final class Commands {
      * run.
      */
     private static CommandLine commandLine(String name) {
-        return all().values().stream()
-                .flatMap(List::stream)
-                .filter(command -> command.getClass()
-                        .getAnnotation(CommandLine.Command.class)
-                        .name()
-                        .equals(name))
-                .findFirst()
-                .map(command -> commandLine(List.of(command)))
-                .orElseGet(Commands::commandLine);
+        Object command = name.equals("scheduled-backup") ? new ScheduledBackupCommand() : named(name);
+        return command == null ? commandLine() : commandLine(List.of(command));
     }
 
     /** Parses the arguments. Help and version are commands too, and {@code tidemark help X} means {@code tidemark X --help}. */

@@ -117,9 +117,8 @@ final class HelpText implements Verb {
                     help.colorScheme(),
                     new CommandLine.Help.Column(16, 2, CommandLine.Help.Column.Overflow.SPAN),
                     new CommandLine.Help.Column(WIDTH - 16, 2, CommandLine.Help.Column.Overflow.WRAP));
-            for (Object command : commands) {
-                CommandSpec spec = CommandSpec.forAnnotatedObject(command);
-                CommandSpec known = requireNonNull(byName.get(spec.name())).getCommandSpec();
+            for (String command : commands) {
+                CommandSpec known = requireNonNull(byName.get(command)).getCommandSpec();
                 table.addRowValues(
                         known.name(), String.join(" ", known.usageMessage().header()));
             }

@@ -9,7 +9,11 @@ final class VersionText implements Verb {
 
     @Override
     public ExitCode run(CommandContext context) {
-        context.console().out().println("tidemark " + ProductVersion.text());
+        context.console().out().println(line());
         return ExitCode.DONE;
+    }
+
+    static String line() {
+        return "tidemark " + ProductVersion.text();
     }
 }

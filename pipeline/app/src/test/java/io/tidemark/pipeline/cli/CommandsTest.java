@@ -9,6 +9,9 @@ import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.console.GlobalOptions;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +20,27 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.OptionSpec;
 
 final class CommandsTest {
+    @Test
+    void quickHelp_isThatOfPicocli() throws IOException {
+        String coloured = new HelpText(Commands.commandLine()).text(Ansi.ON);
+        Files.writeString(Path.of("target/help.txt"), coloured.replace("\033", QuickAnswers.ESCAPE));
+
+        assertThat(QuickAnswers.help())
+                .as("after a change, copy pipeline/app/target/help.txt over the resource cli/help.txt")
+                .isEqualTo(coloured);
+        assertThat(QuickAnswers.withoutColours(coloured))
+                .isEqualTo(new HelpText(Commands.commandLine()).text(Ansi.OFF));
+    }
+
+    /** {@code Main} switches these converters off. */
+    @Test
+    void options_needNoConverterOfTimeOrSql() {
+        for (CommandLine line : all(Commands.commandLine())) {
+            assertThat(line.getCommandSpec().args())
+                    .flatExtracting(option -> List.of(option.auxiliaryTypes()))
+                    .noneMatch(type -> type.getName().matches("java\\.(sql|time)\\..*"));
+        }
+    }
 
     private static TidemarkException failure(String... args) {
         return catchThrowableOfType(TidemarkException.class, () -> Commands.parse(args));

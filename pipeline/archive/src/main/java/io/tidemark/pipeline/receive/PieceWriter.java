@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.receive;
 
+import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -9,6 +10,8 @@ import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.SegmentCheck;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import reactor.core.publisher.Flux;
 
 /**
  * Collects the WAL of one timeline in memory, and stores it in pieces, one after the other. So a crash leaves no hole. A piece never
@@ -28,11 +32,13 @@ final class PieceWriter implements AutoCloseable {
     /** A group that has reached this size is not worth repeating. */
     private static final int GROUP_BYTES = 1 << 20;
 
+    private static final int SMALL_BYTES = 128 << 10;
     private static final int PAGE_BYTES = 8192;
 
     private final Primary primary;
     private final Targets targets;
     private final Receiver.Tools tools;
+    private final Compress.Small small;
     private final TimelineId timeline;
     private final List<Map.Entry<Lsn, ByteBuffer>> known;
 
@@ -53,6 +59,7 @@ final class PieceWriter implements AutoCloseable {
         this.group = start.stored();
         this.stored = start.stored();
         this.received = start.from();
+        this.small = tools.compress().forSmallFiles();
     }
 
     /** Returns the position before which every repository has the WAL. */
@@ -117,9 +124,8 @@ final class PieceWriter implements AutoCloseable {
         groupPieces++;
         Lsn from = groupPieces == GROUP_PIECES ? group : stored;
         // An upload that was given up may go on reading, so it gets bytes that never change.
-        ByteBuffer piece = ByteBuffer.wrap(
-                Arrays.copyOfRange(memory, (int) from.distanceFrom(group), (int) received.distanceFrom(group)));
-        requireWal(from, piece);
+        byte[] piece = Arrays.copyOfRange(memory, (int) from.distanceFrom(group), (int) received.distanceFrom(group));
+        requireWal(from, ByteBuffer.wrap(piece));
         if (targets.put(ObjectNames.streamPiece(primary.system(), timeline, from, received), body(piece)).stream()
                 .anyMatch(PutReceipt.Conflict.class::isInstance)) {
             throw primary.setBack("its WAL from " + from + " on differs from what was streamed before");
@@ -144,18 +150,26 @@ final class PieceWriter implements AutoCloseable {
         }
     }
 
-    private SealedBody body(ByteBuffer piece) {
-        return SealedBody.ofBytes(
-                piece,
-                digest -> Facts.of(StreamedSegments.KIND, digest, tools.clock().instant(), tools.tool())
-                        .with("timeline", timeline.number())
-                        .with("segmentSize", primary.size().bytes())
-                        .with("state", primary.state().toString()),
-                tools.compress());
+    /** A commit may wait for a small piece, so that is compressed here, once for all repositories and without a change of the thread. */
+    private SealedBody body(byte[] piece) {
+        if (piece.length > SMALL_BYTES) {
+            return SealedBody.ofBytes(ByteBuffer.wrap(piece), this::facts, tools.compress());
+        }
+        byte[] frame = small.frame(piece);
+        Facts facts = facts(ContentDigest.of(piece));
+        return SealedBody.ofFrames(() -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(frame))), () -> facts);
+    }
+
+    private Facts facts(ContentDigest digest) {
+        return Facts.of(StreamedSegments.KIND, digest, tools.clock().instant(), tools.tool())
+                .with("timeline", timeline.number())
+                .with("segmentSize", primary.size().bytes())
+                .with("state", primary.state().toString());
     }
 
     @Override
     public void close() {
         Arrays.fill(memory, (byte) 0);
+        small.close();
     }
 }

@@ -323,11 +323,17 @@ final class FilesOfServerTest {
     void next_skipsFilesThatDisappear() throws IOException {
         Path directory = Files.createDirectories(bench.scratch("live/base/5"));
         Files.write(directory.resolve("16384"), filled(8192));
+        Files.write(directory.resolve("16385"), filled(8192));
+        Files.write(directory.resolve("16386"), filled(1 << 20));
         try (LiveReading reading = reading(bench.scratch("live"))) {
-            assertThat(reading.next()).isPresent();
-            assertThat(reading.next()).isPresent();
+            Part batch = reading.next().orElseThrow();
             Files.delete(directory.resolve("16384"));
+            Files.delete(directory.resolve("16386"));
 
+            assertThat(reading.read(batch).pieces())
+                    .filteredOn(Chunk.class::isInstance)
+                    .extracting(piece -> ((Chunk) piece).file().file().path().toString())
+                    .containsExactly("base/5/16385");
             assertThat(reading.next()).isEmpty();
         }
     }

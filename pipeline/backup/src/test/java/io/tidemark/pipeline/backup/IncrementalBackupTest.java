@@ -213,6 +213,20 @@ final class IncrementalBackupTest {
         assertThat(bench.run().whyFull()).contains("data checksums were switched on since");
     }
 
+    /** A page is checked again unless the parent has the same page in the same place, and found its whole file sound. */
+    @Test
+    void badPage_isReportedByEveryBackup_alsoIfItIsASoundPageOfAnotherPlace() throws IOException {
+        bench.shelf();
+        assertThat(bench.run().footer().badBlocks()).isZero();
+        byte[] content = Files.readAllBytes(bench.cluster.path(TABLE));
+        content[3 * FakeCluster.PAGE + 4000] ^= 1;
+        System.arraycopy(content, 2 * FakeCluster.PAGE, content, 130 * FakeCluster.PAGE, FakeCluster.PAGE);
+        bench.cluster.write(TABLE, content);
+
+        assertThat(bench.run().footer().badBlocks()).isEqualTo(2);
+        assertThat(bench.run().footer().badBlocks()).isEqualTo(2);
+    }
+
     private static BackupLabel label(BackupResult result) {
         return result.header().label();
     }

@@ -151,8 +151,10 @@ final class OnlineBackupTest {
 
         assertThat(run().warnings())
                 .containsExactly(
-                        "/etc/postgresql/17/main/conf.d/extra.conf is outside the data directory and is not included",
-                        "/etc/postgresql/17/main/postgresql.conf is outside the data directory and is not included");
+                        "not included: /etc/postgresql/17/main/pg_hba.conf, /etc/postgresql/17/main/pg_ident.conf,"
+                                + " /etc/postgresql/17/main/postgresql.conf, because it is on another host, and the role may not read files there:"
+                                + " that takes the role pg_read_server_files, and the right to execute pg_read_binary_file, pg_stat_file and pg_ls_dir",
+                        "/etc/postgresql/17/main/conf.d/extra.conf is outside the data directory and is not included");
     }
 
     @Test

@@ -46,12 +46,44 @@ public final class Compress {
         return MachineFlux.on(cpu, source, () -> new Compressing(level));
     }
 
+    /** Returns a compressor for many small files that are in memory. It works on the caller's thread. */
+    public Small forSmallFiles() {
+        return new Small(newContext(level));
+    }
+
+    private static ZstdCompressCtx newContext(int level) {
+        return new ZstdCompressCtx()
+                .setLevel(level)
+                .setChecksum(true)
+                .setContentSize(true)
+                .setDictID(false);
+    }
+
+    /** Keeps Zstandard's context, which takes longer to make than a few pages take to compress. For one thread at a time. */
+    public static final class Small implements AutoCloseable {
+        private final ZstdCompressCtx context;
+
+        private Small(ZstdCompressCtx context) {
+            this.context = context;
+        }
+
+        /** @param plain at most {@link #FRAME_BYTES}; lent */
+        public byte[] frame(byte[] plain) {
+            return context.compress(plain);
+        }
+
+        @Override
+        public void close() {
+            context.close();
+        }
+    }
+
     /**
      * The frame lies outside of the heap. While the native library works on an array in the heap, Java cannot collect garbage,
      * and all threads may have to wait.
      */
     private static final class Compressing implements ByteMachine {
-        private final ZstdCompressCtx context = new ZstdCompressCtx();
+        private final ZstdCompressCtx context;
         private final ByteBuf plain = ByteBufAllocator.DEFAULT.directBuffer(FRAME_BYTES, FRAME_BYTES);
         private final ByteBuf packed = ByteBufAllocator.DEFAULT.directBuffer(MOST_PACKED, MOST_PACKED);
         private boolean anyFrame;
@@ -59,7 +91,7 @@ public final class Compress {
         private @Nullable ByteBuf input;
 
         Compressing(int level) {
-            context.setLevel(level).setChecksum(true).setContentSize(true).setDictID(false);
+            context = newContext(level);
         }
 
         @Override

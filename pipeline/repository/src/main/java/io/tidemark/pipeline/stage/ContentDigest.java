@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.stage;
 
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -9,6 +10,12 @@ import java.util.regex.Pattern;
  */
 public record ContentDigest(String sha256, long sizeBytes) {
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
+
+    /** Returns the digest of a file in memory. */
+    public static ContentDigest of(byte[] file) {
+        return new ContentDigest(
+                HexFormat.of().formatHex(DigestStage.newSha256().digest(file)), file.length);
+    }
 
     public ContentDigest {
         if (!SHA256.matcher(sha256).matches()) {

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
+import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.CryptoException;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
@@ -22,6 +23,7 @@ import io.tidemark.pipeline.restore.files.DirectoryState;
 import io.tidemark.pipeline.restore.files.FileRestorer;
 import io.tidemark.pipeline.restore.files.ManifestSurvey;
 import io.tidemark.pipeline.restore.files.PackOrder;
+import io.tidemark.pipeline.restore.files.PlacedFile;
 import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RangeReading;
 import io.tidemark.pipeline.restore.files.RestoreMarker;
@@ -37,6 +39,7 @@ import io.tidemark.pipeline.restore.tde.PlainFiles;
 import io.tidemark.pipeline.restore.tde.RestoredKeys;
 import io.tidemark.pipeline.restore.unarchived.OldKeys;
 import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.sinks.FirstFailure;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +47,9 @@ import java.time.Clock;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -69,7 +74,13 @@ final class Restoration {
     private static final String DIRECTORIES = "the directories";
     private static final int SMALL_BYTES = 256 << 10;
     private static final int SMALL_FILES_IN_FLIGHT = 16;
-    private static final int SMALL_FILES_SYNCED = 1024;
+
+    /** Relation files up to this size are put together in memory, a batch of them at a time. So the batches in flight take 16 MiB at most. */
+    private static final int BATCHED_BYTES = 64 << 10;
+
+    private static final int BATCH_FILES = 64;
+    private static final int BATCHES_IN_FLIGHT = 4;
+    private static final int BATCHES_SYNCED = 16;
 
     private final RestorePlan plan;
     private final @Nullable Unfinished before;
@@ -306,12 +317,20 @@ final class Restoration {
      * in parallel.
      */
     private Mono<Void> restoreFiles() {
-        return Mono.when(
-                restoreFiles(
-                        PackOrder.of(files(file -> file.size() <= SMALL_BYTES), reading),
-                        SMALL_FILES_IN_FLIGHT,
-                        SMALL_FILES_SYNCED),
-                restoreFiles(files(file -> file.size() > SMALL_BYTES), reading.parallel(), 1));
+        Mono<Void> small = PackOrder.of(files(file -> file.size() <= SMALL_BYTES), reading)
+                .map(this::placed)
+                .buffer(BATCH_FILES)
+                .transform(sideBySide(batch -> restoreSmall(batch).thenReturn(batch), BATCHES_IN_FLIGHT, 1))
+                .buffer(BATCHES_SYNCED)
+                .transform(inTurn(this::sync, 1))
+                .then();
+        Mono<Void> large = files(file -> file.size() > SMALL_BYTES)
+                .map(this::placed)
+                .transform(sideBySide(
+                        file -> restore(file).thenReturn(List.of(file)), reading.parallel(), reading.parallel()))
+                .transform(inTurn(written -> sync(List.of(written)), 1))
+                .then();
+        return Mono.when(small, large);
     }
 
     private Flux<StoredFile> files(Predicate<StoredFile> which) {
@@ -323,24 +342,35 @@ final class Restoration {
                         && !plan.old().files().covers(file.path()));
     }
 
-    private Mono<Void> restoreFiles(Flux<StoredFile> which, int inFlight, int syncedTogether) {
-        return which.transform(sideBySide(this::restoreFile, inFlight, inFlight))
-                .buffer(syncedTogether)
-                .transform(inTurn(this::sync, 1))
-                .then();
+    private Mono<Void> restoreSmall(List<PlacedFile> batch) {
+        Map<Boolean, List<PlacedFile>> together =
+                batch.stream().collect(Collectors.partitioningBy(one -> isWrittenInBatch(one.file())));
+        List<PlacedFile> whole = requireNonNull(together.get(true));
+        return Mono.when(
+                        whole.isEmpty() ? Mono.empty() : restorer.restoreAll(whole, changes()),
+                        Flux.fromIterable(requireNonNull(together.get(false)))
+                                .transform(sideBySide(this::restore, SMALL_FILES_IN_FLIGHT / BATCHES_IN_FLIGHT)))
+                .onErrorMap(FirstFailure::of);
+    }
+
+    /** Over a stopped cluster, each file is compared with what is there. */
+    private boolean isWrittenInBatch(StoredFile file) {
+        return file.relation() != null
+                && file.size() <= BATCHED_BYTES
+                && plan.start() != DirectoryState.STOPPED_CLUSTER
+                && !plan.databases().isLeftOut(file.path());
     }
 
     /**
      * Makes many files durable at the same time: the file system then writes its metadata once for all of them, and not once
      * for each.
      */
-    private Mono<Void> sync(List<Places.Spot> written) {
+    private Mono<Void> sync(List<List<PlacedFile>> written) {
         return Flux.fromIterable(written)
                 .transform(sideBySide(
-                        spot -> writing(
-                                spot.path().toString(),
-                                () -> directories.at(spot.base()).sync(spot.path())),
-                        SMALL_FILES_IN_FLIGHT))
+                        batch -> Mono.fromRunnable(() -> PlacedFile.syncAll(batch))
+                                .subscribeOn(files),
+                        BATCHES_SYNCED))
                 .then();
     }
 
@@ -348,13 +378,20 @@ final class Restoration {
         return plan.draft().manifest().onErrorMap(Unreadable::isFromRepository, SourceLost::new);
     }
 
-    private Mono<Places.Spot> restoreFile(StoredFile file) {
+    private PlacedFile placed(StoredFile file) {
         FilePath path =
                 file.path().equals(ManifestSurvey.CONTROL) ? RestoredDirectories.CONTROL_UNTIL_LAST : file.path();
         Places.Spot spot = plan.places().spot(path);
-        Mono<Void> written = plan.databases().isLeftOut(file.path())
-                ? restorer.leaveOut(file, directories.at(spot.base()), spot.path())
-                : restorer.restore(file, directories.at(spot.base()), spot.path(), keys == null ? plainFiles : keys);
-        return written.thenReturn(spot);
+        return new PlacedFile(file, directories.at(spot.base()), spot.path());
+    }
+
+    private Mono<Void> restore(PlacedFile one) {
+        return plan.databases().isLeftOut(one.file().path())
+                ? restorer.leaveOut(one.file(), one.into(), one.path())
+                : restorer.restore(one.file(), one.into(), one.path(), changes());
+    }
+
+    private FileChange.Choice changes() {
+        return keys == null ? plainFiles : keys;
     }
 }

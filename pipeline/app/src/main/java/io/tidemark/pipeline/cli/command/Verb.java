@@ -10,7 +10,7 @@ import io.tidemark.pipeline.engine.CommandContext;
  *       own options as fields, and implement {@code Verb}. Options that all commands have ({@code --config}, {@code --set}, {@code
  *       --cluster}, {@code --quiet}) are not declared again: the {@link CommandContext} has them. A command that has {@code --json},
  *       {@code --dry-run} or {@code --yes} declares them with these names;
- *   <li>add a line for it in {@code Commands};
+ *   <li>add it to both lists in {@code Commands}, and renew the resource {@code help.txt} as {@code CommandsTest} says;
  *   <li>put its work into an operation, in {@code engine.operation}. The command reads options, calls the operation and prints.
  * </ol>
  *

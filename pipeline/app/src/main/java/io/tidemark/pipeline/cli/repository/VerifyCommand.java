@@ -60,6 +60,12 @@ public final class VerifyCommand implements Verb {
                     "Also compute the digest of every page and the SHA-256 of every object again. This takes about twice as long.")
     boolean deep;
 
+    @Option(
+            names = "--quick",
+            description =
+                    "Only check that nothing is missing and that no stored byte has changed. This does not count as a verification.")
+    boolean quick;
+
     @Option(names = "--shard", paramLabel = "I/N", description = "Only this one of N shares of the packs and the WAL.")
     @Nullable
     String shard;
@@ -87,13 +93,19 @@ public final class VerifyCommand implements Verb {
             context.hintAtNamedCluster();
             throw new UsageError("not a backup label: \"" + Printable.of(backup) + "\"", "`tidemark info` lists them");
         }
+        if (quick && (deep || maxTime != null)) {
+            throw new UsageError(
+                    "--quick cannot be used with "
+                            + (deep ? "--deep" : "--max-time, because it does not record what it has read"),
+                    "leave one of them out");
+        }
         VerifyOperation.Wish wish = new VerifyOperation.Wish(
                 backup == null ? null : new BackupLabel(backup),
                 null,
                 maxTime == null ? null : RepairCommand.time("--max-time", maxTime),
                 shard == null ? Share.WHOLE : CopyCommand.share(shard),
                 repair ? VerifyOperation.Repairing.YES : VerifyOperation.Repairing.NO,
-                deep ? VerifyRequest.Digests.ALL : VerifyRequest.Digests.SAMPLED);
+                deep ? VerifyRequest.Digests.ALL : quick ? VerifyRequest.Digests.NONE : VerifyRequest.Digests.SAMPLED);
         List<RepositorySettings> repositories = context.configuration().repositories(asOf.apply(context, chosen));
         if (repair && context.asOf().isPresent()) {
             throw new UsageError(

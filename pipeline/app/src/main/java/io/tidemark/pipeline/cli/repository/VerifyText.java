@@ -43,7 +43,8 @@ final class VerifyText {
             List<String> notRepaired,
             List<RuntimeException> notChecked,
             boolean recorded,
-            @Json.IfPresent @Nullable String notRecorded) {}
+            @Json.IfPresent @Nullable String notRecorded,
+            boolean quick) {}
 
     static OfRepository json(Verified verified) {
         return new OfRepository(
@@ -63,7 +64,8 @@ final class VerifyText {
                                 report.notRepaired(),
                                 report.unchecked(),
                                 report.notRecorded() == null,
-                                report.notRecorded()))
+                                report.notRecorded(),
+                                report.isQuick()))
                         .toList(),
                 verified.failure());
     }
@@ -129,7 +131,12 @@ final class VerifyText {
                 lines,
                 "NOT CHECKED",
                 report.unchecked().stream().map(ErrorText::inOneLine).toList());
-        if (report.damage().isEmpty() && report.unchecked().isEmpty()) {
+        if (report.isQuick() && report.unchecked().isEmpty()) {
+            add(
+                    lines,
+                    "result",
+                    "nothing is missing or changed; only verify without --quick checks the pages and WAL records");
+        } else if (report.damage().isEmpty() && report.unchecked().isEmpty()) {
             add(lines, "result", report.left() > 0 ? "all that was read is sound" : "sound");
         } else if (!report.damage().isEmpty()
                 && report.lost().isEmpty()

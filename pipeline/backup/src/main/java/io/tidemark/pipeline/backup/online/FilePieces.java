@@ -24,12 +24,14 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
 import io.tidemark.pipeline.postgres.BaseBackupMessage;
 import io.tidemark.pipeline.postgres.BaseBackupMessage.TablespaceEntry;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.sinks.FirstFailure;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -46,6 +48,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -61,6 +64,9 @@ public final class FilePieces implements ServerPieces {
      * everything read so far is useless.
      */
     private static final Duration BEAT = Duration.ofSeconds(5);
+
+    /** Counting looks at each file once more. A backup that ends sooner than this does without it. */
+    private static final Duration UNTIL_COUNTING = Duration.ofSeconds(3);
 
     private static final Pattern TIMELINE = Pattern.compile("(?m)^START TIMELINE: ([0-9]{1,10})$");
 
@@ -119,7 +125,7 @@ public final class FilePieces implements ServerPieces {
                                 // The summaries may end on a thread of a store, which must not read files.
                                 .flatMap(links ->
                                         summaries.begin(root, held.start()).then(blocking(() -> links)))
-                                .flatMapMany(this::read))
+                                .flatMapMany(links -> withTotal(read(links))))
                 .concatWith(Flux.defer(() -> held.stop()
                         .flatMapMany(
                                 stopped -> blocking(() -> ended(held, stopped)).thenMany(Flux.empty()))))
@@ -176,7 +182,7 @@ public final class FilePieces implements ServerPieces {
                                 .map(tally::leave)
                                 .doOnComplete(tally::requireAll)
                                 .concatWith(blocking(() -> control(files)))
-                                .doOnNext(this::listed),
+                                .doOnNext(piece -> piece.pieces().forEach(this::listed)),
                         files -> closed(files)));
     }
 
@@ -186,6 +192,20 @@ public final class FilePieces implements ServerPieces {
     }
 
     private LiveReading open() throws IOException {
+        return new LiveReading(walk(this::leftOut), server.shape(), reading.torn(), run.slots(), this::untouched);
+    }
+
+    /** Adds up the sizes of all files beside the reading, so that the progress can be shown in percent. */
+    private Flux<Piece> withTotal(Flux<Piece> pieces) {
+        return Flux.using(
+                () -> Mono.delay(UNTIL_COUNTING, parts.cpu())
+                        .publishOn(parts.files())
+                        .subscribe(late -> count()),
+                counting -> pieces,
+                Disposable::dispose);
+    }
+
+    private void count() {
         long bytes = 0;
         try (LiveWalk walk = walk(warning -> {})) {
             for (Optional<SourceWalk.Found> next = walk.next(); next.isPresent(); next = walk.next()) {
@@ -193,9 +213,10 @@ public final class FilePieces implements ServerPieces {
                         ? file.stat().size()
                         : 0;
             }
+            parts.progress().expect(bytes);
+        } catch (IOException | UncheckedIOException | TidemarkException metByTheReadingToo) {
+            // The progress is shown without a total.
         }
-        parts.progress().expect(bytes);
-        return new LiveReading(walk(this::leftOut), server.shape(), reading.torn(), run.slots(), this::untouched);
     }
 
     private EarlierPages.@Nullable Untouched untouched(SourceFile file) {
@@ -229,7 +250,9 @@ public final class FilePieces implements ServerPieces {
         if (part instanceof Part.Known known) {
             return Mono.just(known.piece());
         }
-        Part.Stretch stretch = (Part.Stretch) part;
+        if (!(part instanceof Part.Stretch stretch)) {
+            return blocking(() -> files.read(part));
+        }
         return summaries
                 .patch(stretch.file().progress(), stretch.position(), stretch.length())
                 .flatMap(patch -> blocking(() -> files.read(stretch, patch)))

@@ -24,10 +24,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +51,16 @@ public final class LiveReading implements AutoCloseable {
 
     private static final Duration CONTROL_PAUSE = Duration.ofMillis(10);
 
+    private static final Set<OpenOption> READING = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    /** Relation files up to this size are read in batches. */
+    private static final int SMALL_BYTES = 64 << 10;
+
+    /** A batch is full with this many entries, or with this many bytes to read. So it needs less memory than the slot of a chunk. */
+    private static final int BATCH_ENTRIES = 256;
+
+    private static final int BATCH_BYTES = 512 << 10;
+
     private final LiveWalk walk;
     private final ClusterShape shape;
     private final TornPages torn;
@@ -56,6 +69,10 @@ public final class LiveReading implements AutoCloseable {
     private final Set<OpenFile> open = ConcurrentHashMap.newKeySet();
     private @Nullable OpenFile current;
     private long position;
+
+    /** A file that was found while a batch was filled, and that comes after it. */
+    private SourceWalk.@Nullable Found waiting;
+
     private volatile boolean closed;
 
     /** Knows the files that have not changed since an earlier backup. */
@@ -87,6 +104,12 @@ public final class LiveReading implements AutoCloseable {
         /** An entry without content, or an unchanged file: there is nothing to read. */
         record Known(Piece piece) implements Part {}
 
+        /** A small file that is not open yet. */
+        record Small(SourceFile file, Path onDisk) implements Part {}
+
+        /** Parts that are {@link Known} or {@link Small}. */
+        record Batch(List<Part> parts) implements Part {}
+
         /** A chunk of a file. */
         record Stretch(OpenFile file, long position, int length, ChunkEnd end) implements Part {}
     }
@@ -100,26 +123,61 @@ public final class LiveReading implements AutoCloseable {
         if (file != null) {
             return Optional.of(stretch(file));
         }
-        for (Optional<SourceWalk.Found> next = walk.next(); next.isPresent(); next = walk.next()) {
-            SourceWalk.Found found = next.get();
-            if (!(found.entry() instanceof SourceFile entry)) {
-                return Optional.of(new Part.Known(new Piece.Bare(found.entry(), Evidence.Sent.NOTHING)));
+        List<Part> batch = new ArrayList<>();
+        long bytes = 0;
+        while (batch.size() < BATCH_ENTRIES && bytes < BATCH_BYTES) {
+            SourceWalk.Found found = waiting == null ? walk.next().orElse(null) : waiting;
+            waiting = null;
+            if (found == null) {
+                break;
             }
-            EarlierPages.Untouched untouched = earlier.untouched(entry);
-            if (untouched != null) {
-                return Optional.of(new Part.Known(new Piece.Untouched(entry, untouched, Map.of())));
-            }
-            try {
-                return Optional.of(opened(entry, found.onDisk()));
-            } catch (NoSuchFileException vanished) {
-                // The file was deleted meanwhile. Replay deletes it from a copy too.
+            Part light = light(found);
+            if (light != null) {
+                batch.add(light);
+                bytes += bytesToRead(light);
+            } else if (!batch.isEmpty()) {
+                waiting = found;
+                break;
+            } else {
+                try {
+                    return Optional.of(opened((SourceFile) found.entry(), found.onDisk()));
+                } catch (NoSuchFileException vanished) {
+                    // The file was deleted meanwhile. Replay deletes it from a copy too.
+                }
             }
         }
-        return Optional.empty();
+        return batch.isEmpty() ? Optional.empty() : Optional.of(new Part.Batch(batch));
+    }
+
+    /**
+     * Returns the part for an entry that fits into a batch; otherwise null. Only a relation may be read with the size that it had before
+     * it was opened. The server replaces other files as a whole, and replay does not repair them.
+     */
+    private @Nullable Part light(SourceWalk.Found found) {
+        if (!(found.entry() instanceof SourceFile file)
+                || file.relation() != null && file.stat().size() == 0) {
+            return new Part.Known(new Piece.Bare(found.entry(), Evidence.Sent.NOTHING));
+        }
+        EarlierPages.Untouched untouched = earlier.untouched(file);
+        if (untouched != null) {
+            return new Part.Known(new Piece.Untouched(file, untouched, Map.of()));
+        }
+        long size = file.stat().size();
+        return file.relation() != null && size <= SMALL_BYTES && size % shape.blockSize() == 0
+                ? new Part.Small(file, found.onDisk())
+                : null;
+    }
+
+    /** Of an unchanged file, the layout is read. */
+    private static long bytesToRead(Part part) {
+        if (part instanceof Part.Known known && known.piece() instanceof Piece.Untouched untouched) {
+            return untouched.earlier().layout().length();
+        }
+        return part instanceof Part.Small small ? small.file().stat().size() : 0;
     }
 
     private Part opened(SourceFile entry, Path onDisk) throws IOException {
-        FileChannel channel = FileChannel.open(onDisk, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+        FileChannel channel = FileChannel.open(onDisk, READING);
         SourceFile file = new SourceFile(entry.path(), entry.stat().withSize(channel.size()), entry.relation());
         if (file.stat().size() == 0) {
             channel.close();
@@ -152,10 +210,40 @@ public final class LiveReading implements AutoCloseable {
         if (part instanceof Part.Known known) {
             return known.piece();
         }
+        if (part instanceof Part.Small small) {
+            return read(small);
+        }
+        if (part instanceof Part.Batch batch) {
+            return read(batch);
+        }
         Part.Stretch stretch = (Part.Stretch) part;
         ChunkSlot slot = ChunkSlot.from(slots);
         fill(slot, stretch, 0, stretch.length());
         return done(slot, stretch);
+    }
+
+    private Piece read(Part.Batch batch) throws IOException {
+        List<Piece> pieces = new ArrayList<>(batch.parts().size());
+        for (Part part : batch.parts()) {
+            try {
+                pieces.add(read(part));
+            } catch (NoSuchFileException vanished) {
+                // The file was deleted meanwhile. Replay deletes it from a copy too.
+            }
+        }
+        return new Piece.Batch(pieces);
+    }
+
+    private Piece read(Part.Small small) throws IOException {
+        int length = (int) small.file().stat().size();
+        ChunkSlot slot = ChunkSlot.forSmall(length);
+        try (FileChannel channel = FileChannel.open(small.onDisk(), READING)) {
+            ByteBuffer into = ByteBuffer.wrap(slot.plain(), 0, length);
+            while (into.hasRemaining() && channel.read(into) >= 0) {
+                // Bytes that the server has cut off stay zeros.
+            }
+        }
+        return Chunk.read(progress(small.file()), slot, 0, length, ChunkEnd.OF_FILE);
     }
 
     /** Reads only the changed pages of a chunk. May be called by any thread. */

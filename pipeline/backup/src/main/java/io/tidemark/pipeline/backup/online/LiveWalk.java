@@ -75,7 +75,7 @@ public final class LiveWalk implements AutoCloseable {
                 levels.pop();
                 continue;
             }
-            SourceEntry entry = visit(level.pathOf(onDisk), onDisk);
+            SourceEntry entry = visit(level, onDisk);
             if (entry != null) {
                 return Optional.of(new SourceWalk.Found(entry, onDisk));
             }
@@ -88,7 +88,8 @@ public final class LiveWalk implements AutoCloseable {
         levels.clear();
     }
 
-    private @Nullable SourceEntry visit(FilePath path, Path onDisk) throws IOException {
+    private @Nullable SourceEntry visit(OpenDirectory level, Path onDisk) throws IOException {
+        FilePath path = level.pathOf(onDisk);
         if (LeftOut.entry(path) || path.equals(HeaderFiles.CONTROL)) {
             return null;
         }
@@ -107,7 +108,7 @@ public final class LiveWalk implements AutoCloseable {
                 return new SourceDirectory(path, stat);
             }
             if (stat.isFile()) {
-                return file(path, onDisk, stat);
+                return file(path, level, stat);
             }
         } catch (NoSuchFileException | NotDirectoryException vanished) {
             return null;
@@ -116,11 +117,9 @@ public final class LiveWalk implements AutoCloseable {
         return null;
     }
 
-    private static @Nullable SourceEntry file(FilePath path, Path onDisk, FileStat stat) {
+    private static @Nullable SourceEntry file(FilePath path, OpenDirectory level, FileStat stat) {
         RelationSegment relation = RelationSegment.at(path).orElse(null);
-        return relation != null && SourceWalk.isUnloggedContent(relation, onDisk)
-                ? null
-                : new SourceFile(path, stat, relation);
+        return relation != null && level.isUnloggedContent(relation) ? null : new SourceFile(path, stat, relation);
     }
 
     private @Nullable SourceEntry link(FilePath path, Path onDisk) throws IOException {

@@ -50,6 +50,8 @@ public final class ServerManifest implements AutoCloseable {
     private static final int MAX_LAST_LINE = 256;
     private static final Pattern LAST_LINE = Pattern.compile("\"Manifest-Checksum\": \"([0-9a-f]{64})\"\\}\\n");
 
+    private static final Pattern CRC = Pattern.compile("[0-9a-f]{8}");
+
     private final Spill spill;
     private final EntrySort entries;
     private Spill.@Nullable Writer writer;
@@ -209,7 +211,10 @@ public final class ServerManifest implements AutoCloseable {
         if (sizesAlone && path != null && size >= 0 && algorithm.isEmpty()) {
             return SortedEntry.of(path, new byte[0], new Evidence.Sized(size));
         }
-        if (path == null || size < 0 || !algorithm.equals("CRC32C") || !checksum.matches("[0-9a-f]{8}")) {
+        if (path == null
+                || size < 0
+                || !algorithm.equals("CRC32C")
+                || !CRC.matcher(checksum).matches()) {
             throw new IntegrityFailed("the server's backup manifest names "
                     + (path == null ? "a file without path" : path) + " without size or CRC-32C");
         }

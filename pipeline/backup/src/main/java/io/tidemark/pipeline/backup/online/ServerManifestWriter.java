@@ -4,6 +4,7 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.backup.piece.Evidence;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,10 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
-import java.util.Locale;
 
 /**
  * Writes the manifest that a server would send for these files, so that {@code pg_verifybackup} accepts a restored copy. Blocks
@@ -27,10 +25,6 @@ public final class ServerManifestWriter {
     private static final int FLUSH_BYTES = 1 << 16;
     /** PostgreSQL 17 introduced version 2 of the manifest, which contains the system identifier. */
     private static final int SECOND_VERSION = 17;
-
-    private static final DateTimeFormatter MODIFIED = DateTimeFormatter.ofPattern(
-                    "uuuu-MM-dd HH:mm:ss 'GMT'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     private final ServerManifest into;
     private final MessageDigest digest = sha256();
@@ -61,8 +55,8 @@ public final class ServerManifestWriter {
     }
 
     private void file(FilePath path, Instant modified, long size, String checksum) throws IOException {
-        add(before + "{ " + name(path) + ", \"Size\": " + size + ", \"Last-Modified\": \"" + MODIFIED.format(modified)
-                + "\"" + checksum + " }");
+        add(before + "{ " + name(path) + ", \"Size\": " + size + ", \"Last-Modified\": \"" + toSeconds(modified)
+                + " GMT\"" + checksum + " }");
         before = ",\n";
         if (pending.size() >= FLUSH_BYTES) {
             flush();
@@ -90,7 +84,17 @@ public final class ServerManifestWriter {
         into.add(ByteBuffer.wrap(bytes));
     }
 
+    /** Returns a text such as {@code 2026-11-22 15:00:00}. */
+    private static String toSeconds(Instant time) {
+        String text = UtcTime.format(time);
+        return text.substring(0, text.indexOf('.')).replace('T', ' ');
+    }
+
     private static String name(FilePath path) {
+        String escaped = path.toString();
+        if (escaped.indexOf('%') < 0 && escaped.indexOf('"') < 0 && escaped.indexOf('\\') < 0) {
+            return "\"Path\": \"" + escaped + "\"";
+        }
         byte[] raw = path.bytes();
         try {
             String text = StandardCharsets.UTF_8

@@ -17,10 +17,11 @@ import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.postgres.PageChecksum;
 import io.tidemark.pipeline.postgres.PageHeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Does the expensive work on a chunk: decryption, page digests, page checksums, compression. Used by many threads at once; does
@@ -103,8 +104,9 @@ public final class ChunkWork implements AutoCloseable {
         PagePlan plan = patch.plan();
         List<PageSpan> bare = plan.changed() == 0 ? List.of() : opened(chunk, tools);
         byte[] plain = chunk.slot().plain();
-        List<FailedPage> failed =
-                plan.changed() > 0 && chunk.file().checksPages() ? failed(chunk, plain, tools) : List.of();
+        List<FailedPage> failed = plan.changed() > 0 && chunk.file().checksPages()
+                ? failed(chunk, plain, tools, page -> false)
+                : List.of();
         long[] digests =
                 patch.digests(page -> tools.digests.entry(kind, ByteBuffer.wrap(plain, page * pageBytes, pageBytes)));
         return new Findings(partly(chunk, plan, tools), patch.bare(bare), digests, failed);
@@ -116,11 +118,15 @@ public final class ChunkWork implements AutoCloseable {
             return patched(chunk, patch, tools);
         }
         List<PageSpan> bare = opened(chunk, tools);
+        long[] digests = chunk.file().keepsPageList() ? digests(kind, chunk, tools) : new long[0];
+        // The pages of a damaged file are checked in another form than they are stored.
+        IntPredicate isProven = page -> page < digests.length
+                && !(chunk.encryption() instanceof Encryption.Damaged)
+                && known.hasVerified(chunk.firstPage() + page, kind, digests[page]);
         // Must come before the compression: both write into the slot's packed array if the file is damaged.
         List<FailedPage> failed = chunk.file().checksPages() && chunk.encryption() != Encryption.CLOSED
-                ? failed(chunk, pages(chunk, tools), tools)
+                ? failed(chunk, pages(chunk, tools), tools, isProven)
                 : List.of();
-        long[] digests = chunk.file().keepsPageList() ? digests(kind, chunk, tools) : new long[0];
         return new Findings(storing(chunk, known, digests, tools), bare, digests, failed);
     }
 
@@ -203,14 +209,16 @@ public final class ChunkWork implements AutoCloseable {
         return digests;
     }
 
-    private List<FailedPage> failed(Chunk chunk, byte[] bytes, Tools tools) {
+    /** @param isProven whether a page, counted from the chunk's start, is known to be right */
+    private List<FailedPage> failed(Chunk chunk, byte[] bytes, Tools tools, IntPredicate isProven) {
+        List<FailedPage> failed = new ArrayList<>(0);
         // Half a page at the end of a relation is a bad page.
-        int pages = (chunk.length() + pageBytes - 1) / pageBytes;
-        return IntStream.range(0, pages)
-                .filter(page -> !isRight(chunk, bytes, page * pageBytes, tools.checksum))
-                .mapToObj(page ->
-                        new FailedPage(chunk.file().block(chunk.firstPage() + page), lsn(bytes, page * pageBytes)))
-                .toList();
+        for (int page = 0; page * pageBytes < chunk.length(); page++) {
+            if (!isProven.test(page) && !isRight(chunk, bytes, page * pageBytes, tools.checksum)) {
+                failed.add(new FailedPage(chunk.file().block(chunk.firstPage() + page), lsn(bytes, page * pageBytes)));
+            }
+        }
+        return failed;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.pack;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.backup.piece.ChunkEnd;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -82,6 +85,13 @@ public final class EncryptionDetector implements AutoCloseable {
 
     /** Returns the piece with its encryption. */
     public Mono<Piece> detect(Piece piece) {
+        if (piece instanceof Piece.Batch batch && batch.pieces().stream().anyMatch(Chunk.class::isInstance)) {
+            // The keys may have to be read again between two files.
+            return Flux.fromIterable(batch.pieces())
+                    .transform(inTurn(this::detect))
+                    .collectList()
+                    .map(Piece.Batch::new);
+        }
         if (!(piece instanceof Chunk chunk)) {
             return Mono.just(piece);
         }

@@ -92,15 +92,8 @@ public final class Packing implements AutoCloseable {
         if (closed) {
             return List.of();
         }
-        if (!(piece instanceof Chunk next && next.file() == open)) {
-            requireBetweenFiles();
-        }
-        if (piece instanceof Chunk chunk) {
-            chunk(chunk);
-        } else if (piece instanceof Untouched untouched) {
-            untouched(untouched);
-        } else if (piece instanceof Bare bare) {
-            add(line(bare.entry()), bare.evidence());
+        for (Piece one : piece.pieces()) {
+            add(one);
         }
         return packs.takeReady();
     }
@@ -148,6 +141,20 @@ public final class Packing implements AutoCloseable {
         }
     }
 
+    private void add(Piece piece) throws IOException {
+        if (!(piece instanceof Chunk next && next.file() == open)) {
+            requireBetweenFiles();
+        }
+        if (piece instanceof Chunk chunk) {
+            chunk(chunk);
+        } else if (piece instanceof Untouched untouched) {
+            untouched(untouched);
+        } else {
+            Bare bare = (Bare) piece;
+            add(line(bare.entry()), bare.evidence());
+        }
+    }
+
     private void requireBetweenFiles() {
         if (open != null) {
             throw Tally.disorder("the end of '" + open.file().path() + "' is missing");
@@ -162,7 +169,7 @@ public final class Packing implements AutoCloseable {
         file.bare(chunk.firstPage(), chunk.findings().bare);
         file.digests(chunk.findings().digests);
         file.failed(chunk.findings().failed);
-        slots.add(chunk.slot());
+        chunk.slot().returnTo(slots);
         if (chunk.end() == ChunkEnd.OF_FILE) {
             file.allChecked();
             add(file.line(layout(file)), file.evidence());

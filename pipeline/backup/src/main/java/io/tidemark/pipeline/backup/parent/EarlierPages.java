@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.backup.parent;
 
+import static io.tidemark.sinks.InTurn.inTurn;
+
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
@@ -14,17 +16,18 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Seen;
 import io.tidemark.pipeline.catalog.manifest.PageChecksums;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.pipeline.failure.TidemarkException;
-import io.tidemark.sinks.StoreException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -34,6 +37,8 @@ import reactor.core.publisher.Mono;
 public final class EarlierPages {
     /** The bit in the kind of an index entry which says that the checksums of all pages were right. */
     static final int VERIFIED = 1;
+
+    private static final int SMALL_LAYOUT_BYTES = 16 << 10;
 
     private final @Nullable Header parent;
     private final String whyFull;
@@ -202,12 +207,56 @@ public final class EarlierPages {
         return known == null || layouts == null
                 ? Mono.just(KnownFile.NONE)
                 : layouts.read(known.layout())
-                        .map(read -> isThere(read)
-                                ? new KnownFile(known.layout(), read, pageBytes, avoided)
-                                : KnownFile.NONE)
-                        .onErrorReturn(
-                                error -> error instanceof TidemarkException || error instanceof StoreException,
-                                KnownFile.NONE);
+                        .map(read -> knownFile(path, known, read))
+                        .onErrorReturn(PackIndexes::isExpected, KnownFile.NONE);
+    }
+
+    /** Does the same for several small files, and returns them in the same order. */
+    public Mono<List<KnownFile>> smallFiles(List<FilePath> paths) {
+        List<ChunkReference> places = new ArrayList<>();
+        for (FilePath path : paths) {
+            FileIndex.Entry known = ofSmall(path);
+            if (known != null) {
+                places.add(known.layout());
+            }
+        }
+        if (layouts == null || places.isEmpty()) {
+            return Mono.just(Collections.nCopies(paths.size(), KnownFile.NONE));
+        }
+        Mono<List<KnownFile>> alone = Flux.fromIterable(paths)
+                .transform(inTurn(path -> ofSmall(path) == null ? Mono.just(KnownFile.NONE) : file(path)))
+                .collectList();
+
+        return layouts.readAll(places)
+                .map(read -> knownFiles(paths, read.iterator()))
+                .onErrorResume(PackIndexes::isExpected, why -> alone);
+    }
+
+    /** A file that was large before has a large layout. To store its few pages again is cheaper than to read that. */
+    private FileIndex.@Nullable Entry ofSmall(FilePath path) {
+        FileIndex.Entry known = files.find(path);
+        return known == null || known.layout().length() > SMALL_LAYOUT_BYTES ? null : known;
+    }
+
+    private List<KnownFile> knownFiles(List<FilePath> paths, Iterator<Layout> read) {
+        List<KnownFile> all = new ArrayList<>();
+        for (FilePath path : paths) {
+            FileIndex.Entry known = ofSmall(path);
+            all.add(known == null ? KnownFile.NONE : knownFile(path, known, read.next()));
+        }
+        return all;
+    }
+
+    private KnownFile knownFile(FilePath path, FileIndex.Entry known, Layout read) {
+        return isThere(read)
+                ? new KnownFile(known.layout(), read, pageBytes, avoided, isVerified(path, known))
+                : KnownFile.NONE;
+    }
+
+    private static boolean isVerified(FilePath path, FileIndex.Entry known) {
+        return (known.kind() & VERIFIED) != 0
+                && (known.sound() == FileIndex.sound(path, FileState.PLAIN)
+                        || known.sound() == FileIndex.sound(path, FileState.OPENED));
     }
 
     /** Checks that all packs exist: an interrupted backup may have lost packs that its later ones refer to. */
@@ -238,21 +287,31 @@ public final class EarlierPages {
     }
 
     /**
-     * Returns how many bytes of each pack an unchanged file needs. Fails if the file's layout cannot be read; then the file has to
-     * be read after all.
+     * Returns for each unchanged file how many bytes of each pack it needs. Fails if a layout cannot be read; then the files have to be read
+     * after all.
      */
-    public Mono<Map<Integer, Long>> packs(Untouched file) {
-        return layouts == null
-                ? Mono.error(new IllegalStateException("a file of no backup"))
-                : layouts.packs(file.layout()).doOnNext(numbers -> {
-                    if (avoided.contains(file.layout().pack()) || !Collections.disjoint(avoided, numbers.keySet())) {
-                        throw new IntegrityFailed(
-                                "backup " + parent() + " has an unchanged file in a pack that must not be used");
-                    }
-                    if (!packs.keySet().containsAll(numbers.keySet())) {
-                        throw new IntegrityFailed("backup " + parent() + " does not name all packs that it refers to");
-                    }
-                });
+    public Mono<List<Map<Integer, Long>>> packsOf(List<Untouched> unchanged) {
+        if (unchanged.isEmpty()) {
+            return Mono.just(List.of());
+        }
+        if (layouts == null) {
+            return Mono.error(new IllegalStateException("a file of no backup"));
+        }
+        return layouts.packs(unchanged.stream().map(Untouched::layout).toList()).doOnNext(needed -> {
+            for (int i = 0; i < needed.size(); i++) {
+                requireUsable(unchanged.get(i).layout().pack());
+                needed.get(i).keySet().forEach(this::requireUsable);
+            }
+        });
+    }
+
+    private void requireUsable(Integer pack) {
+        if (avoided.contains(pack)) {
+            throw new IntegrityFailed("backup " + parent() + " has an unchanged file in a pack that must not be used");
+        }
+        if (!packs.containsKey(pack)) {
+            throw new IntegrityFailed("backup " + parent() + " does not name all packs that it refers to");
+        }
     }
 
     static long stamp(long size, Seen seen) {

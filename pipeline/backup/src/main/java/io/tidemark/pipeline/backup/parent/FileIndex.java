@@ -4,7 +4,6 @@ import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.manifest.FileState;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -155,7 +154,10 @@ final class FileIndex {
 
     /** Returns a hash of the values, which is never 0. */
     static long stamp(long... values) {
-        long hash = Arrays.stream(values).reduce(FIRST_HASH, (before, value) -> spread(before ^ value) * 31);
+        long hash = FIRST_HASH;
+        for (long value : values) {
+            hash = spread(hash ^ value) * 31;
+        }
         return hash == 0 ? 1 : hash;
     }
 

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** What an earlier backup has of one file. Does no I/O; can be used by any thread. */
 public final class KnownFile {
     /** A file that no earlier backup has. */
-    public static final KnownFile NONE = new KnownFile(null, Layout.inOrder(List.of(), null), 1, Set.of());
+    public static final KnownFile NONE =
+            new KnownFile(null, Layout.inOrder(List.of(), null), 1, Set.of(), /* isVerified= */ false);
 
     /** How much data a restore may have to decompress for a part of a file, in halves of that part's size. */
     private static final int MOST_EXPANDED_HALVES = 3;
@@ -28,12 +29,20 @@ public final class KnownFile {
     private final PageList pages;
     private final List<PageRun> map;
     private final Set<Integer> avoided;
+    private final boolean isVerified;
 
     /**
      * @param reference where the layout is stored; null for none
      * @param avoided numbers of the packs that the new backup must not refer to
+     * @param isVerified whether the earlier backup found the checksums of all pages right
      */
-    KnownFile(@Nullable ChunkReference reference, Layout layout, int pageBytes, Set<Integer> avoided) {
+    KnownFile(
+            @Nullable ChunkReference reference,
+            Layout layout,
+            int pageBytes,
+            Set<Integer> avoided,
+            boolean isVerified) {
+        this.isVerified = isVerified;
         this.avoided = avoided;
         this.reference = reference == null || avoided.contains(reference.pack()) ? null : reference;
         this.layout = layout;
@@ -46,6 +55,11 @@ public final class KnownFile {
     /** Returns the kind of digests that {@link #plan} compares, and that {@link #patch} takes over. */
     public PageDigests.Kind kind() {
         return pages.kind();
+    }
+
+    /** Returns whether the earlier backup has the same page in this place, and found its checksum right. */
+    public boolean hasVerified(long page, PageDigests.Kind kind, long digest) {
+        return isVerified && kind == pages.kind() && page < pages.size() && pages.get((int) page) == digest;
     }
 
     /** Returns where the layout is stored if it is equal to this one, which then need not be stored again. Otherwise null. */

@@ -1,7 +1,5 @@
 package io.tidemark.pipeline.backup.parent;
 
-import com.github.luben.zstd.Zstd;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.Layout;
@@ -9,9 +7,10 @@ import io.tidemark.pipeline.catalog.manifest.LayoutLine;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine;
 import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.ReadingTurns;
+import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
-import io.tidemark.sinks.ByteRange;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
@@ -21,47 +20,27 @@ final class LayoutReader {
     /** How many requests run at the same time; as many chunks ask at once. */
     private static final int AT_ONCE = 8;
 
-    private final PackReader reader;
-    private final SystemIdentifier system;
-    private final Map<Integer, ManifestLine.Pack> packs;
+    private final StoredChunks chunks;
 
     LayoutReader(SealedObjects objects, SystemIdentifier system, Map<Integer, ManifestLine.Pack> packs) {
-        this.reader = new PackReader(objects, new ReadingTurns(AT_ONCE));
-        this.system = system;
-        this.packs = packs;
+
+        this.chunks =
+                new StoredChunks(new PackReader(objects, new ReadingTurns(AT_ONCE)), system, packs, objects.cpu());
     }
 
     /** Returns a layout. Fails with {@link IntegrityFailed} if there is none at this place, or with the store's error. */
     Mono<Layout> read(ChunkReference reference) {
-        return line(reference).map(line -> parsed(reference, line, LayoutLine::read));
+        return chunks.read(reference).map(line -> parsed(reference, line, LayoutLine::read));
     }
 
-    /** Returns how many bytes of each pack the file needs. Fails in the same way. */
-    Mono<Map<Integer, Long>> packs(ChunkReference reference) {
-        return line(reference).map(line -> parsed(reference, line, LayoutLine::packs));
+    /** Does the same for the layouts of several small files. */
+    Mono<List<Layout>> readAll(List<ChunkReference> references) {
+        return chunks.readAll(references, (reference, line) -> parsed(reference, line, LayoutLine::read));
     }
 
-    private Mono<byte[]> line(ChunkReference reference) {
-        return Mono.defer(() -> {
-            ManifestLine.Pack pack = packs.get(reference.pack());
-            if (pack == null) {
-                throw new IntegrityFailed("pack " + reference.pack() + " is not one that the earlier backup names");
-            }
-            return reader.read(
-                            ObjectNames.pack(system, pack.label(), pack.number()),
-                            ByteRange.of(reference.offset(), reference.storedLength()),
-                            pack.objectLength())
-                    .map(frame -> expanded(reference, frame));
-        });
-    }
-
-    private static byte[] expanded(ChunkReference reference, byte[] frame) {
-        byte[] line = new byte[reference.length()];
-        long length = Zstd.decompressByteArray(line, 0, line.length, frame, 0, frame.length);
-        if (Zstd.isError(length) || length != line.length) {
-            throw new IntegrityFailed("no layout at " + reference.offset() + " of pack " + reference.pack());
-        }
-        return line;
+    /** Returns for each layout how many bytes of each pack its file needs. Fails in the same way. */
+    Mono<List<Map<Integer, Long>>> packs(List<ChunkReference> references) {
+        return chunks.readAll(references, (reference, line) -> parsed(reference, line, LayoutLine::packs));
     }
 
     private static <T> T parsed(ChunkReference reference, byte[] line, Function<byte[], T> parse) {

@@ -67,13 +67,14 @@ final class ParentReading {
         int sound = isVerified || file.checksums().equals(PageChecksums.NONE)
                 ? FileIndex.sound(file.path(), file.state())
                 : 0;
+        int checksums = isVerified ? EarlierPages.VERIFIED : UNCHECKED;
         Seen seen = file.seen();
         if (seen == null
                 || !seen.modified().isBefore(settled)
                 || !seen.changed().isBefore(settled)) {
-            return new FileIndex.Entry(layout, 0, 0, 0, sound);
+            return new FileIndex.Entry(layout, 0, 0, checksums, sound);
         }
-        int checksums = isVerified ? EarlierPages.VERIFIED : UNCHECKED;
+
         int capture = file.tdeKey() == null ? 0 : captures.indexOf(file.tdeKey()) + 1;
         return new FileIndex.Entry(
                 layout, EarlierPages.stamp(file.size(), seen), seen.crc32c(), checksums | capture << 2, sound);

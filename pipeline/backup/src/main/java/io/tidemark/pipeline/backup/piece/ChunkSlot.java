@@ -11,8 +11,26 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class ChunkSlot {
     private static final int ROOM = (int) Zstd.compressBound(ChunkReference.MAX_CHUNK_BYTES);
 
-    private byte[] plain = new byte[ROOM];
-    private byte[] packed = new byte[ROOM];
+    private byte[] plain;
+    private byte[] packed;
+
+    private ChunkSlot(int room) {
+        plain = new byte[room];
+        packed = new byte[room];
+    }
+
+    /** Returns a slot for a small file only. It is not used again. */
+    public static ChunkSlot forSmall(int length) {
+        // Zstandard's bound is the length, a 256th of it, and at most 64 bytes.
+        return new ChunkSlot(length + (length >> 8) + 64);
+    }
+
+    /** Gives the slot to the next chunk, if it is large enough for any. */
+    public void returnTo(ConcurrentLinkedQueue<ChunkSlot> free) {
+        if (plain.length == ROOM) {
+            free.add(this);
+        }
+    }
 
     /** Returns the array for the chunk as it was read. {@link #swap} exchanges the array. */
     public byte[] plain() {
@@ -37,6 +55,6 @@ public final class ChunkSlot {
     /** Returns a free slot, or a new one if there is none. */
     public static ChunkSlot from(ConcurrentLinkedQueue<ChunkSlot> free) {
         ChunkSlot slot = free.poll();
-        return slot == null ? new ChunkSlot() : slot;
+        return slot == null ? new ChunkSlot(ROOM) : slot;
     }
 }

@@ -140,9 +140,14 @@ public final class FileProgress {
      */
     public Mono<KnownFile> earlier(Function<FilePath, Mono<KnownFile>> ask) {
         if (earlier == null) {
-            earlier = ask.apply(file.path()).doOnNext(found -> known = found).cache();
+            earlier = ask.apply(file.path()).cache();
         }
         return earlier;
+    }
+
+    /** Says what the file's pages were compared with. */
+    public void knownAs(KnownFile found) {
+        known = found;
     }
 
     /** Returns where the earlier backup stored the file's layout, if that is the same as now; otherwise null. */

@@ -76,6 +76,17 @@ public sealed interface Piece {
         }
     }
 
+    /**
+     * Pieces of whole small files, unchanged files and entries without content, in their order. They go from thread to thread together,
+     * because such a change costs more than the work on one of them.
+     */
+    record Batch(List<Piece> pieces) implements Piece {}
+
+    /** Returns the pieces of a batch, or else this piece. */
+    default List<Piece> pieces() {
+        return List.of(this);
+    }
+
     /** How a chunk is stored. */
     sealed interface Storing {
         /** The chunk consists of zeros, so nothing is stored. */

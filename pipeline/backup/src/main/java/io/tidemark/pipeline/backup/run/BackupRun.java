@@ -18,6 +18,7 @@ import io.tidemark.pipeline.backup.pack.SortedEntry;
 import io.tidemark.pipeline.backup.pack.Spill;
 import io.tidemark.pipeline.backup.parent.BackedUpCluster;
 import io.tidemark.pipeline.backup.parent.EarlierPages;
+import io.tidemark.pipeline.backup.parent.KnownFile;
 import io.tidemark.pipeline.backup.piece.ChunkSlot;
 import io.tidemark.pipeline.backup.piece.FinalCheck;
 import io.tidemark.pipeline.backup.piece.Piece;
@@ -50,6 +51,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -272,25 +274,54 @@ public final class BackupRun implements AutoCloseable {
                 .doOnDiscard(NewPack.class, NewPack::release);
     }
 
+    /** Looks up what earlier backups have of the piece's files, and then does the work on all its chunks in one task. */
     private Mono<Piece> compress(Piece piece) {
-        if (piece instanceof Piece.Untouched untouched) {
-            return earlier.packs(untouched.earlier())
-                    .<Piece>map(in -> new Piece.Untouched(untouched.file(), untouched.earlier(), in))
-                    .onErrorMap(EarlierLost::new);
+        List<EarlierPages.Untouched> untouched = new ArrayList<>();
+        List<Chunk> chunks = new ArrayList<>();
+        for (Piece one : piece.pieces()) {
+            if (one instanceof Piece.Untouched file) {
+                untouched.add(file.earlier());
+            } else if (one instanceof Chunk chunk) {
+                chunks.add(chunk);
+            }
         }
-        return piece instanceof Chunk chunk
-                ? chunk.file()
-                        .earlier(earlier::file)
-                        .flatMap(known -> Mono.<Piece>fromCallable(() -> work.done(chunk, known))
-                                .subscribeOn(parts.cpu()))
-                : Mono.just(piece);
+        if (untouched.isEmpty() && chunks.isEmpty()) {
+            return Mono.just(piece);
+        }
+        Mono<List<KnownFile>> known = piece instanceof Chunk chunk
+                ? chunk.file().earlier(earlier::file).map(List::of)
+                : earlier.smallFiles(
+                        chunks.stream().map(chunk -> chunk.file().file().path()).toList());
+        return earlier.packsOf(untouched)
+                .onErrorMap(EarlierLost::new)
+                .flatMap(inPacks -> known.flatMap(
+                        files -> Mono.fromCallable(() -> done(piece, inPacks.iterator(), files.iterator()))
+                                .subscribeOn(parts.cpu())));
+    }
+
+    private Piece done(Piece piece, Iterator<Map<Integer, Long>> ofUntouched, Iterator<KnownFile> ofChunks) {
+        List<Piece> done = new ArrayList<>();
+        for (Piece one : piece.pieces()) {
+            if (one instanceof Piece.Untouched file) {
+                done.add(new Piece.Untouched(file.file(), file.earlier(), ofUntouched.next()));
+            } else if (one instanceof Chunk chunk) {
+                KnownFile known = ofChunks.next();
+                chunk.file().knownAs(known);
+                done.add(work.done(chunk, known));
+            } else {
+                done.add(one);
+            }
+        }
+        return new Piece.Batch(done);
     }
 
     private List<NewPack> pack(Piece piece) {
-        if (piece instanceof Chunk chunk) {
-            parts.progress().advance(chunk.length());
-        } else if (piece instanceof Piece.Untouched untouched) {
-            parts.progress().advance(untouched.file().stat().size());
+        for (Piece one : piece.pieces()) {
+            if (one instanceof Chunk chunk) {
+                parts.progress().advance(chunk.length());
+            } else if (one instanceof Piece.Untouched untouched) {
+                parts.progress().advance(untouched.file().stat().size());
+            }
         }
         try {
             return packing.accept(piece);

@@ -70,6 +70,9 @@ public final class LeftOut {
 
     /** Whether the file belongs to a temporary table, for example {@code base/5/t3_16432}. */
     private static boolean isTemporary(FilePath path) {
+        if (!path.name().startsWith("t")) {
+            return false;
+        }
         String[] parts = path.toString().split("/", -1);
         boolean inDatabase =
                 parts[0].equals("base") && parts.length == 3 || parts[0].equals("pg_tblspc") && parts.length == 5;

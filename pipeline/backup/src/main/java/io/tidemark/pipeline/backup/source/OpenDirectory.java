@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.backup.source;
 
+import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
+import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -8,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,9 @@ public final class OpenDirectory {
     private Iterator<Path> names = Collections.emptyIterator();
     /** The last name of the present listing if others follow it; otherwise null. */
     private @Nullable Path goesOnAfter;
+
+    /** Hashes of the names of the initialisation forks in the last listing, sorted. */
+    private int[] initForks = {};
 
     private OpenDirectory(@Nullable FilePath path, Path directory, int atOnce) {
         this.path = path;
@@ -76,12 +83,29 @@ public final class OpenDirectory {
         return names.hasNext() ? directory.resolve(names.next()) : null;
     }
 
+    /**
+     * Returns whether a file in this directory is content of an unlogged relation. PostgreSQL creates that again from the
+     * initialisation fork at the end of recovery. So it does no harm if a fork that was created after the listing is missed.
+     */
+    public boolean isUnloggedContent(RelationSegment relation) {
+        if (initForks.length == 0 || relation.locator().database() == 0 || relation.fork() == ForkNumber.INIT) {
+            return false;
+        }
+        String fork = relation.locator().relation() + ForkNumber.INIT.suffix();
+        return Arrays.binarySearch(initForks, fork.hashCode()) >= 0 && Files.exists(directory.resolve(fork));
+    }
+
     private void list(@Nullable Path after) throws IOException {
+        IntStream.Builder forks = IntStream.builder();
         List<Path> found = new ArrayList<>();
         Path last = null;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 Path name = entry.getFileName();
+                // A path keeps its text once it was asked for it. So this asks the path that is not kept.
+                if (entry.toString().endsWith(ForkNumber.INIT.suffix())) {
+                    forks.add(name.toString().hashCode());
+                }
                 if ((after == null || name.compareTo(after) > 0) && (last == null || name.compareTo(last) < 0)) {
                     found.add(name);
                     if (found.size() == 2 * atOnce) {
@@ -97,5 +121,6 @@ public final class OpenDirectory {
         // A name that is removed and made again during the listing may come twice.
         names = found.stream().sorted().distinct().iterator();
         goesOnAfter = last;
+        initForks = forks.build().sorted().toArray();
     }
 }

@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.source;
 
-import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.pipeline.backup.piece.FileStat;
 import io.tidemark.pipeline.backup.piece.SourceEntry;
 import io.tidemark.pipeline.backup.piece.SourceEntry.SourceDirectory;
@@ -11,7 +10,6 @@ import io.tidemark.pipeline.catalog.manifest.LinkTarget;
 import io.tidemark.pipeline.catalog.manifest.RelationSegment;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -94,7 +92,7 @@ public final class SourceWalk implements AutoCloseable {
             return Optional.of(directory(path, onDisk, stat));
         }
         if (stat.isFile()) {
-            return file(path, onDisk, stat);
+            return file(path, level, stat);
         }
         warnings.accept(onDisk + " is neither file nor directory and not backed up");
         return Optional.empty();
@@ -108,20 +106,12 @@ public final class SourceWalk implements AutoCloseable {
         return new SourceDirectory(path, stat);
     }
 
-    private Optional<SourceEntry> file(FilePath path, Path onDisk, FileStat stat) {
+    private static Optional<SourceEntry> file(FilePath path, OpenDirectory level, FileStat stat) {
         RelationSegment relation = RelationSegment.at(path).orElse(null);
-        if (relation != null && isUnloggedContent(relation, onDisk)) {
+        if (relation != null && level.isUnloggedContent(relation)) {
             return Optional.empty();
         }
         return Optional.of(new SourceFile(path, stat, relation));
-    }
-
-    // Whether the file is content of an unlogged relation. PostgreSQL creates that again from the initialisation
-    // fork at the end of recovery.
-    public static boolean isUnloggedContent(RelationSegment relation, Path onDisk) {
-        return relation.locator().database() != 0
-                && relation.fork() != ForkNumber.INIT
-                && Files.exists(onDisk.resolveSibling(relation.locator().relation() + ForkNumber.INIT.suffix()));
     }
 
     private Optional<SourceEntry> walEntry(FilePath path, FileStat stat) {

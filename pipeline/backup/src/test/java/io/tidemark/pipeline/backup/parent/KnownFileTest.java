@@ -36,7 +36,8 @@ final class KnownFileTest {
                 new ChunkReference(1, 9000, 100, 200),
                 new Layout(chunks, map, PageList.of(PageDigests.Kind.HMAC, digests(0, 200)), List.of()),
                 PAGE,
-                Set.of());
+                Set.of(),
+                /* isVerified= */ false);
     }
 
     private static KnownFile inOrder() {

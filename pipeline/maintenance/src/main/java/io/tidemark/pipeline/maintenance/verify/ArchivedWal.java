@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 
@@ -92,7 +93,7 @@ final class ArchivedWal {
         return new WalSegmentName(segment.timeline(), segment.log(), segment.segment() / STRETCH * STRETCH);
     }
 
-    List<Unit> units() {
+    List<Unit> units(Function<LogSpan, Unit.Result> verifying) {
         List<Unit> units = new ArrayList<>();
         for (LogSpan span : needed.spans(size)) {
             Map<WalSegmentName, LogSpan> stretches = new TreeMap<>();
@@ -108,7 +109,7 @@ final class ArchivedWal {
                             sharedAs(name(stretch.first())),
                             stretch.count(size),
                             stretch.count(size) * averageBytes.getOrDefault(span.timeline(), 0L),
-                            () -> new WalVerification(this, stretch).run())));
+                            () -> verifying.apply(stretch))));
         }
         return units;
     }

@@ -2,9 +2,11 @@ package io.tidemark.pipeline.maintenance.verify;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
+import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
 import static java.util.Objects.requireNonNull;
 
+import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,10 @@ final class NeededChunks implements AutoCloseable {
     private static final int NOTE_BYTES = 40;
     private static final int NOTES_IN_BLOCK = 1024;
     private static final int LAYOUTS_AT_ONCE = 4;
+
+    /** The layouts of small files are read in batches of about this size. */
+    private static final int BATCH_BYTES = 32 << 10;
+
     private static final List<PageDigests.Kind> KINDS = List.of(PageDigests.Kind.values());
 
     private final SealedObjects objects;
@@ -126,6 +133,15 @@ final class NeededChunks implements AutoCloseable {
 
     /** Reads a manifest. If that fails in the middle, what it has said so far is still verified. */
     void add(BackupLabel label) {
+        add(label, ManifestReader::lines);
+    }
+
+    /** Reads only which packs and captures a backup needs. */
+    void addHead(BackupLabel label) {
+        add(label, ManifestReader::head);
+    }
+
+    private void add(BackupLabel label, BiFunction<Flux<ByteBuf>, String, Flux<ManifestLine>> reading) {
         if (!backups.contains(label)) {
             backups.add(label);
         }
@@ -133,7 +149,7 @@ final class NeededChunks implements AutoCloseable {
         ObjectName name = ObjectNames.manifest(system, label);
         // The lines are small and many, so they are handed over in batches.
         awaitEach(
-                ManifestReader.lines(objects.file(name), name.value()).buffer(NOTES_IN_BLOCK),
+                reading.apply(objects.file(name), name.value()).buffer(NOTES_IN_BLOCK),
                 lines -> lines.forEach(line -> add(backup, line)));
     }
 
@@ -163,11 +179,13 @@ final class NeededChunks implements AutoCloseable {
     }
 
     private Needed pack(int backup, int number) {
-        return byNumber.getOrDefault(number, List.of()).stream()
-                .filter(needed -> needed.backups.get(backup))
-                .findFirst()
-                .orElseThrow(() -> new IntegrityFailed("backup " + backups.get(backup) + " needs a pack " + number
-                        + ", which its manifest does not name"));
+        for (Needed needed : byNumber.getOrDefault(number, List.of())) {
+            if (needed.backups.get(backup)) {
+                return needed;
+            }
+        }
+        throw new IntegrityFailed(
+                "backup " + backups.get(backup) + " needs a pack " + number + ", which its manifest does not name");
     }
 
     private static ByteBuffer put(ByteBuffer note, ChunkReference chunk) {
@@ -192,25 +210,56 @@ final class NeededChunks implements AutoCloseable {
                             .set(note.getInt()));
             StoredChunks chunks = new StoredChunks(reader, system, Map.of(needed.pack.number(), needed.pack), cpu);
             awaitEach(
-                    Flux.fromIterable(layouts.keySet())
-                            .transform(sideBySideInOrder(
-                                    layout -> chunks.read(layout.place())
-                                            .retryWhen(Retry.max(1)
-                                                    .filter(Unreadable::isDamaged)
-                                                    .onRetryExhaustedThrow((retry, last) -> last.failure()))
-                                            .materialize()
-                                            .map(line -> Map.entry(layout, line)),
-                                    LAYOUTS_AT_ONCE,
-                                    1))
+                    Flux.fromIterable(batches(layouts.keySet()))
+                            .transform(sideBySideInOrder(batch -> read(chunks, batch), LAYOUTS_AT_ONCE, 1))
                             .limitRate(LAYOUTS_AT_ONCE),
-                    read -> addLayout(
-                            needed, read.getKey(), read.getValue(), requireNonNull(layouts.get(read.getKey()))));
+                    read -> read.forEach(
+                            (layout, line) -> addLayout(needed, layout, line, requireNonNull(layouts.get(layout)))));
         }
+    }
+
+    private static List<List<SizedLayout>> batches(Collection<SizedLayout> layouts) {
+        List<List<SizedLayout>> batches = new ArrayList<>();
+        long bytes = BATCH_BYTES;
+        for (SizedLayout layout : layouts) {
+            if (bytes >= BATCH_BYTES) {
+                batches.add(new ArrayList<>());
+                bytes = 0;
+            }
+            batches.get(batches.size() - 1).add(layout);
+            bytes += layout.place().length();
+        }
+        return batches;
+    }
+
+    /** If the layouts cannot be read together, each is read alone, to find out which of them are damaged. */
+    private static Mono<Map<SizedLayout, Signal<byte[]>>> read(StoredChunks chunks, List<SizedLayout> batch) {
+        Flux<Signal<byte[]>> alone = Flux.fromIterable(batch)
+                .transform(inTurn(layout -> chunks.read(layout.place())
+                        .retryWhen(Retry.max(1)
+                                .filter(Unreadable::isDamaged)
+                                .onRetryExhaustedThrow((retry, last) -> last.failure()))
+                        .materialize()));
+        return chunks.readAll(batch.stream().map(SizedLayout::place).toList(), (place, line) -> Signal.next(line))
+                .onErrorResume(
+                        why -> why instanceof RuntimeException failure && Unit.Result.isOfOneObject(failure),
+                        why -> alone.collectList())
+                .map(lines -> {
+                    Map<SizedLayout, Signal<byte[]>> all = new LinkedHashMap<>();
+                    for (int i = 0; i < batch.size(); i++) {
+                        all.put(batch.get(i), lines.get(i));
+                    }
+                    return all;
+                });
     }
 
     private void addLayout(Needed in, SizedLayout sized, Signal<byte[]> line, BitSet users) {
         try {
-            claim(LayoutLine.read(await(Mono.just(line).dematerialize())), sized.fileBytes(), users);
+            byte[] bytes = line.get();
+            claim(
+                    LayoutLine.read(bytes == null ? await(Mono.just(line).<byte[]>dematerialize()) : bytes),
+                    sized.fileBytes(),
+                    users);
         } catch (IllegalArgumentException | ArithmeticException wrong) {
             in.layoutFailure = new IntegrityFailed(
                     name(in).objectName() + " is corrupt: the layout at "

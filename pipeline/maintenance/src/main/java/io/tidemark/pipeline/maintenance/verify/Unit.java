@@ -1,11 +1,14 @@
 package io.tidemark.pipeline.maintenance.verify;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.catalog.damage.Damage;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.ForeignObject;
 import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.sinks.ObjectName;
 import java.util.List;
 import java.util.function.Predicate;
@@ -53,6 +56,11 @@ record Unit(ObjectName key, ObjectName shared, long objects, long bytes, Supplie
 
     static Unit of(CatalogName object, long bytes, Supplier<Result> work) {
         return new Unit(object.objectName(), object.objectName(), 1, bytes, work);
+    }
+
+    /** Reads an object without expanding it, and fails unless each byte is as it was stored. */
+    static void authenticate(SealedObjects objects, CatalogName object) {
+        awaitDone(Buffers.drained(objects.content(object.objectName())));
     }
 
     /**

@@ -63,6 +63,11 @@ public final class Verify {
     private long bytes;
     private long left;
 
+    /** Whether objects are only authenticated. That ends with the first sign of damage. */
+    private volatile boolean isQuick;
+
+    private volatile boolean isSuspect;
+
     /**
      * What a run needs of the process.
      *
@@ -80,6 +85,8 @@ public final class Verify {
         this.verdicts = new Verdicts(new DamageRecords(objects, system), tools.clock());
         this.times = new VerifiedTimes(objects, system);
         this.saved = tools.clock().instant();
+        this.isQuick = request.digests() == VerifyRequest.Digests.NONE
+                && verdicts.damage().isEmpty();
     }
 
     /**
@@ -99,6 +106,13 @@ public final class Verify {
         Healing healing = new Healing(repository, sources);
         for (int pass = 1; ; pass++) {
             List<BackupLabel> backups = pass(inventory);
+            if (isQuick && (isSuspect || !verdicts.damage().isEmpty())) {
+                // Only a full pass can tell which backups and times are lost.
+                isQuick = false;
+                read = 0;
+                bytes = 0;
+                backups = pass(inventory);
+            }
             // Something may have expired meanwhile, and then its absence is no damage.
             inventory = verdicts.damage().isEmpty() ? inventory : new Inventory(repository, system);
             KnownDamage damage = concerning(inventory);
@@ -118,7 +132,8 @@ public final class Verify {
                         healing.repaired(),
                         healing.failures(),
                         verdicts.unchecked(),
-                        verdicts.notRecorded()));
+                        verdicts.notRecorded(),
+                        isQuick));
             }
             verdicts.forgetRepaired();
             inventory = new Inventory(repository, system);
@@ -153,7 +168,8 @@ public final class Verify {
         Map<String, Instant> before = times.read();
         Instant since = request.since();
         // This run may end a record of damage, so it must check all that any other command has checked.
-        VerifyRequest now = verdicts.damage().isEmpty() ? request : request.withAllDigests();
+        boolean asAsked = isQuick || verdicts.damage().isEmpty() && request.digests() != VerifyRequest.Digests.NONE;
+        VerifyRequest now = asAsked ? request : request.withAllDigests();
         try (VerifyScope scope = new VerifyScope(repository, inventory, now, tools.clock(), tools.cpu())) {
             scope.begin(before.keySet(), verdicts);
             List<Unit> all = scope.units();
@@ -184,6 +200,7 @@ public final class Verify {
             awaitEach(
                     Flux.fromIterable(units)
                             .index()
+                            .takeWhile(numbered -> !isSuspect || !isQuick)
                             .takeWhile(numbered -> until == null
                                     || numbered.getT1() == 0
                                     || tools.clock().instant().isBefore(until))
@@ -205,11 +222,17 @@ public final class Verify {
     }
 
     private void count(Unit unit, Unit.Result result, boolean isComplete) {
-        verdicts.add(result);
-        if (isComplete && result.damage().isEmpty() && result.unchecked().isEmpty()) {
-            proven.add(unit.key());
+        if (isQuick) {
+            if (!result.damage().isEmpty() || !result.unchecked().isEmpty()) {
+                isSuspect = true;
+            }
+        } else {
+            verdicts.add(result);
+            if (isComplete && result.damage().isEmpty() && result.unchecked().isEmpty()) {
+                proven.add(unit.key());
+            }
+            unsaved.add(unit.key().value());
         }
-        unsaved.add(unit.key().value());
         read += unit.objects();
         left -= unit.objects();
         bytes += unit.bytes();

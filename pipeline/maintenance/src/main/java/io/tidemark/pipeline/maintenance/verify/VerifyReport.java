@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param notRepaired why the others were not
  * @param unchecked why something could be called neither sound nor damaged, such as a missing key
  * @param notRecorded why the repository does not remember what was found; null if it does
+ * @param isQuick whether packs and WAL were only authenticated
  */
 public record VerifyReport(
         SystemIdentifier system,
@@ -31,4 +32,5 @@ public record VerifyReport(
         List<String> repaired,
         List<String> notRepaired,
         List<RuntimeException> unchecked,
-        @Nullable String notRecorded) {}
+        @Nullable String notRecorded,
+        boolean isQuick) {}

@@ -23,8 +23,13 @@ public record VerifyRequest(
         int parallel,
         Path spill,
         Digests digests) {
-    /** Which digests are computed again. Each byte is authenticated and expanded in any case. */
+    /** Which digests are computed again. Each byte is authenticated in any case. */
     public enum Digests {
+        /**
+         * None, and packs and WAL are not even expanded. That only proves that they are as they were stored. So such a run neither counts as
+         * a verification nor ends a record of damage. If there is any damage, it goes on with {@link #ALL}.
+         */
+        NONE,
         /** That of the first page of each run in a chunk, which shows that the backup refers to the right place. */
         SAMPLED,
         /** Those of all pages, and the SHA-256 of each object, which show that the backup has computed them rightly. */

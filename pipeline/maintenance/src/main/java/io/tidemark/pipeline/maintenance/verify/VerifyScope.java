@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.maintenance.verify;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
@@ -121,7 +122,14 @@ final class VerifyScope implements AutoCloseable {
     private Unit.Result readManifest(BackupLabel label) {
         CatalogName manifest = new CatalogName.Manifest(system.system(), label);
         unread.add(label);
-        RuntimeException failure = Unit.damageOf(objects, () -> needs.add(label));
+        RuntimeException failure = Unit.damageOf(objects, () -> {
+            if (isQuick()) {
+                Unit.authenticate(objects, manifest);
+                needs.addHead(label);
+            } else {
+                needs.add(label);
+            }
+        });
         if (failure == null) {
             unread.remove(label);
         }
@@ -138,9 +146,13 @@ final class VerifyScope implements AutoCloseable {
         system.histories().stream().filter(needed::has).forEach(timeline -> units.add(history(timeline)));
         needs.packs()
                 .forEach(pack -> units.add(
-                        PackVerification.unit(objects, needs, pack, repository.derivations()::pages, unread, clock)));
+                        isQuick()
+                                ? authenticated(pack)
+                                : PackVerification.unit(
+                                        objects, needs, pack, repository.derivations()::pages, unread, clock)));
         if (wal != null) {
-            units.addAll(wal.units());
+            units.addAll(
+                    wal.units(isQuick() ? this::authenticated : stretch -> new WalVerification(wal, stretch).run()));
             units.addAll(new UnfinishedWal(objects, system, wal.size(), clock).units(this::isWanted));
         }
         if (request.backup() == null && system.rivals() > 0) {
@@ -151,6 +163,38 @@ final class VerifyScope implements AutoCloseable {
                             .ifPresent(rival -> units.add(small(rival, object.sizeBytes(), damage -> damage))));
         }
         return units;
+    }
+
+    private boolean isQuick() {
+        return request.digests() == VerifyRequest.Digests.NONE;
+    }
+
+    private Unit authenticated(NeededChunks.Needed pack) {
+        CatalogName name = needs.name(pack);
+        return Unit.of(name, pack.pack.objectLength(), () -> judged(name, () -> Unit.authenticate(objects, name)));
+    }
+
+    /** Segments that are streamed, or that pg_tde still encrypts, are rare. They are verified in full. */
+    private Unit.Result authenticated(LogSpan stretch) {
+        ArchivedWal stored = Objects.requireNonNull(wal);
+        List<WalSegmentName> segments =
+                stretch.names(stored.size(), LogSpan.Order.OLDEST_FIRST).toList();
+        if (!segments.stream().allMatch(stored::isNormal)) {
+            return new WalVerification(stored, stretch).run();
+        }
+        return judged(stored.name(stretch.first()), () -> {
+            for (WalSegmentName segment : segments) {
+                Unit.authenticate(objects, stored.name(segment));
+                if (!storedCaptures.isEmpty() || !needs.captures().isEmpty()) {
+                    stored.uses(await(objects.facts(stored.name(segment).objectName())));
+                }
+            }
+        });
+    }
+
+    private Unit.Result judged(CatalogName object, Runnable reading) {
+        RuntimeException failure = Unit.damageOf(objects, reading);
+        return Unit.Result.of(object, failure == null ? null : Damage.of(object, failure, clock.instant()));
     }
 
     private boolean isOfBackup(CatalogName capture) {
@@ -168,11 +212,10 @@ final class VerifyScope implements AutoCloseable {
 
     private Unit history(TimelineId timeline) {
         CatalogName history = new CatalogName.History(system.system(), timeline);
-        return Unit.of(history, 0, () -> {
-            RuntimeException failure =
-                    Unit.damageOf(objects, () -> awaitDone(StoredHistory.read(objects, system.system(), timeline)));
-            return Unit.Result.of(history, failure == null ? null : Damage.of(history, failure, clock.instant()));
-        });
+        return Unit.of(
+                history,
+                0,
+                () -> judged(history, () -> awaitDone(StoredHistory.read(objects, system.system(), timeline))));
     }
 
     private Damage ofCapture(Damage damage) {

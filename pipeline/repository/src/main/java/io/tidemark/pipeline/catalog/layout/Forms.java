@@ -2,7 +2,6 @@ package io.tidemark.pipeline.catalog.layout;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.CatalogName.Kind;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -47,7 +46,8 @@ public final class Forms {
     }
 
     static String eightDigits(int number) {
-        return String.format(Locale.ROOT, "%08d", number);
+        String digits = Integer.toString(number);
+        return "0".repeat(Math.max(0, 8 - digits.length())) + digits;
     }
 
     static boolean isOffered(String file) {

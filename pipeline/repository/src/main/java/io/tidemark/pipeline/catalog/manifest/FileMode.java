@@ -2,11 +2,12 @@ package io.tidemark.pipeline.catalog.manifest;
 
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 
 /** The twelve permission bits of a file, written as four octal digits, such as {@code 0600}. */
 public record FileMode(int bits) {
+    private static final int DIGITS = 4;
+
     // In the order of the bits, from the lowest.
     private static final PosixFilePermission[] PERMISSIONS = {
         PosixFilePermission.OTHERS_EXECUTE,
@@ -28,7 +29,11 @@ public record FileMode(int bits) {
 
     /** Parses four octal digits. */
     public static FileMode parse(String text) {
-        if (!text.matches("[0-7]{4}")) {
+        boolean isOctal = text.length() == DIGITS;
+        for (int i = 0; i < text.length(); i++) {
+            isOctal &= text.charAt(i) >= '0' && text.charAt(i) <= '7';
+        }
+        if (!isOctal) {
             throw new IllegalArgumentException("not a file mode: '" + text + "', expected a mode such as 0600");
         }
         return new FileMode(Integer.parseInt(text, 8));
@@ -47,6 +52,7 @@ public record FileMode(int bits) {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%04o", bits);
+        // The bit in front keeps the leading zeros.
+        return Integer.toOctalString(010000 | bits).substring(1);
     }
 }

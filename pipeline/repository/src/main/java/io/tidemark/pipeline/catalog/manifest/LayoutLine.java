@@ -2,16 +2,15 @@ package io.tidemark.pipeline.catalog.manifest;
 
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.JsonWriter;
 import io.tidemark.crypto.JsonTree;
 import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.pipeline.catalog.text.JsonLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,35 +20,44 @@ import org.jspecify.annotations.Nullable;
  * <p>A layout can have millions of numbers. So this class reads them one by one, without a tree of JSON values.
  */
 public final class LayoutLine {
+    private static final String START = "{\"chunks\":[";
+
     private LayoutLine() {}
 
     /** Returns the line as UTF-8, with its newline. */
     public static byte[] write(Layout layout) {
-        return JsonLines.line(out -> {
-            out.name("chunks").beginArray();
-            for (LayoutChunk chunk : layout.chunks()) {
-                chunk(out, chunk);
+        StringBuilder out = new StringBuilder(128).append(START);
+        String before = "";
+        for (LayoutChunk chunk : layout.chunks()) {
+            out.append(before);
+            if (chunk instanceof LayoutChunk.Stored stored) {
+                chunk(out, stored.reference());
+            } else {
+                out.append("[null,").append(chunk.length()).append(']');
             }
-            out.endArray();
-            if (!layout.map().isEmpty()) {
-                out.name("map");
-                rows(out, 4, layout.map().stream().map(LayoutLine::row).toList());
-            }
-            PageList pages = layout.pages();
-            if (pages != null) {
-                out.name(pages.kind() == PageDigests.Kind.GMAC ? "gmac" : "pages")
-                        .value(pages.base64());
-            }
-            if (!layout.zeros().isEmpty()) {
-                out.name("zeros");
-                rows(
-                        out,
-                        2,
-                        layout.zeros().stream()
-                                .map(span -> new long[] {span.firstPage(), span.count()})
-                                .toList());
-            }
-        });
+            before = ",";
+        }
+        out.append(']');
+        if (!layout.map().isEmpty()) {
+            rows(
+                    out.append(",\"map\":"),
+                    4,
+                    layout.map().stream().map(LayoutLine::row).toList());
+        }
+        PageList pages = layout.pages();
+        if (pages != null) {
+            out.append(pages.kind() == PageDigests.Kind.GMAC ? ",\"gmac\":\"" : ",\"pages\":\"");
+            out.append(pages.base64()).append('"');
+        }
+        if (!layout.zeros().isEmpty()) {
+            rows(
+                    out.append(",\"zeros\":"),
+                    2,
+                    layout.zeros().stream()
+                            .map(span -> new long[] {span.firstPage(), span.count()})
+                            .toList());
+        }
+        return JsonLines.end(out);
     }
 
     /**
@@ -63,6 +71,46 @@ public final class LayoutLine {
             throw new IllegalArgumentException(
                     "layout of " + length + " bytes, at most " + ChunkReference.MAX_LAYOUT_BYTES);
         }
+        Layout usual = readUsual(line, length);
+        return usual == null ? readAnySpelling(line, length) : usual;
+    }
+
+    /** Returns the layout of a file that is stored in its order, as small files are; null for all other lines. */
+    private static @Nullable Layout readUsual(byte[] line, int length) {
+        try {
+            LineCursor in = new LineCursor(line, length);
+            List<LayoutChunk> chunks = usualChunks(in);
+            PageDigests.Kind kind = in.skips(",\"gmac\":")
+                    ? PageDigests.Kind.GMAC
+                    : in.skips(",\"pages\":") ? PageDigests.Kind.HMAC : null;
+            if (kind == null) {
+                return null;
+            }
+            PageList pages = PageList.ofBase64(kind, in.textAfter(""));
+            in.end();
+            return new Layout(chunks, List.of(), pages, List.of());
+        } catch (IllegalArgumentException | ArithmeticException unusualOrWrong) {
+            return null;
+        }
+    }
+
+    private static List<LayoutChunk> usualChunks(LineCursor in) {
+        List<LayoutChunk> chunks = new ArrayList<>();
+        in.skip(START);
+        do {
+            bound(chunks.size());
+            if (in.skips("[null")) {
+                chunks.add(new LayoutChunk.Zeros(in.numberAfter(",")));
+                in.skip("]");
+            } else {
+                chunks.add(new LayoutChunk.Stored(in.chunkAfter("[")));
+            }
+        } while (in.skips(","));
+        in.skip("]");
+        return chunks;
+    }
+
+    static Layout readAnySpelling(byte[] line, int length) {
         try (JsonReader in = JsonTree.reader(ByteBuffer.wrap(line, 0, length))) {
             Layout layout = layout(in);
             if (in.peek() != JsonToken.END_DOCUMENT) {
@@ -80,16 +128,30 @@ public final class LayoutLine {
      * @throws IllegalArgumentException naming the reason
      */
     public static Map<Integer, Long> packs(byte[] line) {
+        Map<Integer, Long> packs = new HashMap<>();
+        for (LayoutChunk chunk : firstField(line)) {
+            if (chunk instanceof LayoutChunk.Stored stored) {
+                packs.merge(stored.reference().pack(), (long) stored.reference().storedLength(), Long::sum);
+            }
+        }
+        return packs;
+    }
+
+    private static List<LayoutChunk> firstField(byte[] line) {
+        try {
+            return usualChunks(new LineCursor(line, line.length));
+        } catch (IllegalArgumentException unusualOrWrong) {
+            return firstFieldInAnySpelling(line);
+        }
+    }
+
+    private static List<LayoutChunk> firstFieldInAnySpelling(byte[] line) {
         try (JsonReader in = JsonTree.reader(ByteBuffer.wrap(line))) {
             in.beginObject();
             if (!in.nextName().equals("chunks")) {
                 throw new IllegalArgumentException("not a layout: it does not begin with its chunks");
             }
-            return chunks(in).stream()
-                    .filter(LayoutChunk.Stored.class::isInstance)
-                    .map(chunk -> ((LayoutChunk.Stored) chunk).reference())
-                    .collect(Collectors.groupingBy(
-                            ChunkReference::pack, Collectors.summingLong(ChunkReference::storedLength)));
+            return chunks(in);
         } catch (IOException | IllegalStateException | ArithmeticException e) {
             throw new IllegalArgumentException("not a layout: " + e.getMessage(), e);
         }
@@ -185,39 +247,32 @@ public final class LayoutLine {
         }
     }
 
-    private static void chunk(JsonWriter out, LayoutChunk chunk) throws IOException {
-        if (chunk instanceof LayoutChunk.Stored stored) {
-            chunk(out, stored.reference());
-        } else {
-            out.beginArray().nullValue().value(chunk.length()).endArray();
-        }
-    }
-
-    /** Writes {@code [pack, offset, stored length, length]}. */
-    static void chunk(JsonWriter out, ChunkReference chunk) throws IOException {
-        out.beginArray();
-        out.value(chunk.pack())
-                .value(chunk.offset())
-                .value(chunk.storedLength())
-                .value(chunk.length());
-        out.endArray();
+    /** Writes {@code [pack,offset,stored length,length]}. */
+    static void chunk(StringBuilder out, ChunkReference chunk) {
+        out.append('[').append(chunk.pack()).append(',').append(chunk.offset());
+        out.append(',')
+                .append(chunk.storedLength())
+                .append(',')
+                .append(chunk.length())
+                .append(']');
     }
 
     private static long[] row(PageRun run) {
         return new long[] {run.firstPage(), run.count(), run.chunk(), run.firstInChunk()};
     }
 
-    private static void rows(JsonWriter out, int width, List<long[]> rows) throws IOException {
+    private static void rows(StringBuilder out, int width, List<long[]> rows) {
         long[] before = new long[width];
-        out.beginArray();
+        char opening = '[';
         for (long[] row : rows) {
-            out.beginArray();
+            out.append(opening);
             for (int i = 0; i < width; i++) {
-                out.value(row[i] - before[i]);
+                out.append(i == 0 ? '[' : ',').append(row[i] - before[i]);
             }
-            out.endArray();
+            out.append(']');
             before = row;
+            opening = ',';
         }
-        out.endArray();
+        out.append(']');
     }
 }

@@ -131,10 +131,15 @@ final class ManifestChecks {
         while (!open.isEmpty() && open.peek().allEntriesBefore(path)) {
             open.pop();
         }
-        if (!path.isAtTop() && open.stream().noneMatch(path::isDirectlyBelow)) {
+        if (!path.isAtTop() && !isInLastDirectory(path) && open.stream().noneMatch(path::isDirectlyBelow)) {
             throw new IllegalArgumentException(
                     "'" + path + "' is in no directory of the manifest, or is under a link that is not restored");
         }
+    }
+
+    private boolean isInLastDirectory(FilePath path) {
+        FilePath directory = open.peek();
+        return directory != null && path.isDirectlyBelow(directory);
     }
 
     private void file(StoredFile file) {

@@ -24,6 +24,11 @@ final class ManifestLineReader {
 
     /** @param length length of the line without its newline */
     static ManifestLine read(byte[] bytes, int length) {
+        ManifestLine usual = FileLine.read(bytes, length);
+        return usual == null ? readAnySpelling(bytes, length) : usual;
+    }
+
+    static ManifestLine readAnySpelling(byte[] bytes, int length) {
         JsonFields fields = JsonFields.parse("entry", ByteBuffer.wrap(bytes, 0, length));
         ManifestLine line = switch (fields.word("line", Kind.class)) {
             case HEADER -> header(fields);
@@ -159,7 +164,7 @@ final class ManifestLineReader {
         return key;
     }
 
-    private static ManifestLine.Seen seen(long[] numbers) {
+    static ManifestLine.Seen seen(long[] numbers) {
         return new ManifestLine.Seen(
                 numbers[0], Instant.ofEpochSecond(0, numbers[1]), Instant.ofEpochSecond(0, numbers[2]), (int)
                         numbers[3]);

@@ -14,10 +14,6 @@ import io.tidemark.pipeline.catalog.manifest.ManifestLine.Tablespace;
 import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Writes a {@link ManifestLine} as a line of JSON, with the fields in the order of docs/manifest.md. */
 public final class ManifestLineWriter {
@@ -25,6 +21,9 @@ public final class ManifestLineWriter {
 
     /** Returns the line as UTF-8, with its newline. */
     public static byte[] write(ManifestLine line) {
+        if (line instanceof StoredFile file) {
+            return FileLine.write(file);
+        }
         return JsonLines.line(out -> {
             out.name("line").value(line.kind().toString());
             switch (line.kind()) {
@@ -113,9 +112,7 @@ public final class ManifestLineWriter {
 
     private static void entry(JsonWriter out, Entry entry) throws IOException {
         out.name("path").value(entry.path().toString());
-        if (entry instanceof StoredFile file) {
-            file(out, file);
-        } else if (entry instanceof StoredDirectory directory) {
+        if (entry instanceof StoredDirectory directory) {
             out.name("kind").value(EntryKind.DIRECTORY.toString());
             out.name("mode").value(directory.mode().toString());
             out.name("mtime").value(UtcTime.format(directory.modified()));
@@ -123,76 +120,6 @@ public final class ManifestLineWriter {
             out.name("kind").value(EntryKind.LINK.toString());
             out.name("target").value(link.target().toString());
             out.name("mtime").value(UtcTime.format(link.modified()));
-        }
-    }
-
-    private static void file(JsonWriter out, StoredFile file) throws IOException {
-        RelationSegment relation = file.relation();
-        out.name("kind").value((relation == null ? EntryKind.OTHER : EntryKind.RELATION).toString());
-        if (relation != null) {
-            relation(out, relation);
-        }
-        out.name("size").value(file.size());
-        out.name("mode").value(file.mode().toString());
-        out.name("mtime").value(UtcTime.format(file.modified()));
-        out.name("state").value(file.state().toString());
-        if (file.tdeKey() != null) {
-            out.name("key").beginObject();
-            capture(out, file.tdeKey());
-            out.endObject();
-        }
-        checksums(out, file.checksums());
-        layout(out, file.layout());
-        ManifestLine.Seen seen = file.seen();
-        if (seen != null) {
-            out.name("seen").beginArray().value(seen.inode());
-            out.value(nanoseconds(seen.modified())).value(nanoseconds(seen.changed()));
-            out.value(Integer.toUnsignedLong(seen.crc32c())).endArray();
-        }
-    }
-
-    /** Returns nanoseconds since 1970. */
-    private static long nanoseconds(Instant time) {
-        return TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
-    }
-
-    private static void relation(JsonWriter out, RelationSegment relation) throws IOException {
-        out.name("relation").beginObject();
-        out.name("tablespace").value(relation.locator().tablespace());
-        out.name("database").value(relation.locator().database());
-        out.name("relation").value(relation.locator().relation());
-        out.name("fork").value(Forks.word(relation.fork()));
-        out.name("segment").value(relation.segment());
-        out.endObject();
-    }
-
-    private static void checksums(JsonWriter out, PageChecksums checksums) throws IOException {
-        out.name("checksums");
-        if (checksums.state() != PageChecksums.State.FAILED) {
-            out.value(checksums.state().toString());
-            return;
-        }
-        out.beginObject();
-        spans(out, "bad", checksums.bad());
-        spans(out, "torn", checksums.torn());
-        out.endObject();
-    }
-
-    private static void spans(JsonWriter out, String name, List<PageSpan> spans) throws IOException {
-        if (spans.isEmpty()) {
-            return;
-        }
-        out.name(name).beginArray();
-        for (PageSpan span : spans) {
-            out.beginArray().value(span.firstPage()).value(span.count()).endArray();
-        }
-        out.endArray();
-    }
-
-    private static void layout(JsonWriter out, @Nullable ChunkReference layout) throws IOException {
-        if (layout != null) {
-            out.name("layout");
-            LayoutLine.chunk(out, layout);
         }
     }
 

@@ -37,23 +37,19 @@ public record PackIndexLine(long offset, int storedLength, int length, FilePath 
 
     /** Returns the line as UTF-8, with its newline. */
     public byte[] write() {
-        return JsonLines.line(out -> {
-            out.name("offset").value(offset);
-            out.name("stored").value(storedLength);
-            out.name("length").value(length);
-            out.name("file").value(path.toString());
-            if (what instanceof Part.Pages pages) {
-                out.name("page").value(pages.firstPage());
-            } else if (what instanceof Part.Gathered gathered) {
-                out.name("pages").beginArray();
-                for (PageSpan span : gathered.spans()) {
-                    out.beginArray().value(span.firstPage()).value(span.count()).endArray();
-                }
-                out.endArray();
-            } else {
-                out.name("layout").value(true);
-            }
-        });
+        StringBuilder out = new StringBuilder(128);
+        out.append("{\"offset\":").append(offset);
+        out.append(",\"stored\":").append(storedLength);
+        out.append(",\"length\":").append(length);
+        JsonLines.quote(out.append(",\"file\":"), path.toString());
+        if (what instanceof Part.Pages pages) {
+            out.append(",\"page\":").append(pages.firstPage());
+        } else if (what instanceof Part.Gathered gathered) {
+            FileLine.spans(out.append(",\"pages\":"), gathered.spans());
+        } else {
+            out.append(",\"layout\":true");
+        }
+        return JsonLines.end(out);
     }
 
     /**
@@ -61,6 +57,25 @@ public record PackIndexLine(long offset, int storedLength, int length, FilePath 
      * @throws IllegalArgumentException naming the reason
      */
     public static PackIndexLine read(byte[] line) {
+        try {
+            return readUsual(new LineCursor(line, line.length));
+        } catch (IllegalArgumentException unusualOrWrong) {
+            return readAnySpelling(line);
+        }
+    }
+
+    private static PackIndexLine readUsual(LineCursor in) {
+        PackIndexLine read = new PackIndexLine(
+                in.numberAfter("{\"offset\":"),
+                (int) in.numberAfter(",\"stored\":", 1, Integer.MAX_VALUE),
+                (int) in.numberAfter(",\"length\":", 1, ChunkReference.MAX_LAYOUT_BYTES),
+                FilePath.parse(in.textAfter(",\"file\":")),
+                in.skips(",\"layout\":true") ? new Part.FileLayout() : new Part.Pages(in.numberAfter(",\"page\":")));
+        in.end();
+        return read;
+    }
+
+    static PackIndexLine readAnySpelling(byte[] line) {
         JsonFields fields = JsonFields.parse("line", ByteBuffer.wrap(line));
         PackIndexLine read = new PackIndexLine(
                 fields.whole("offset", 0, Long.MAX_VALUE),

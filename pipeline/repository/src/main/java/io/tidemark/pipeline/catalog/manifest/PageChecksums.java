@@ -58,6 +58,6 @@ public record PageChecksums(State state, List<PageSpan> bad, List<PageSpan> torn
 
     /** Returns the number of bad blocks. */
     public long badBlocks() {
-        return bad.stream().mapToLong(PageSpan::count).sum();
+        return bad.isEmpty() ? 0 : bad.stream().mapToLong(PageSpan::count).sum();
     }
 }

@@ -23,6 +23,9 @@ final class PathBytes {
     private PathBytes() {}
 
     static String escape(byte[] raw) {
+        if (needsNoEscape(raw)) {
+            return new String(raw, StandardCharsets.ISO_8859_1);
+        }
         StringBuilder text = new StringBuilder(raw.length);
         CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(raw);
@@ -45,6 +48,9 @@ final class PathBytes {
     /** @throws IllegalArgumentException if the text is not the escaped form of any bytes */
     static byte[] unescape(String text) {
         byte[] coded = text.getBytes(StandardCharsets.UTF_8);
+        if (needsNoEscape(coded) && isAscii(text)) {
+            return coded;
+        }
         byte[] raw = percentDecoded(coded);
         if (!escape(raw).equals(text)) {
             throw new IllegalArgumentException("not in its one escaped form");
@@ -66,6 +72,9 @@ final class PathBytes {
 
     /** Returns the path on disk that has these bytes. A relative path is taken as relative to the root directory. */
     static Path toPath(byte[] absolute) {
+        if (absolute.length > 0 && absolute[0] == '/' && needsNoEscape(absolute)) {
+            return Path.of(new String(absolute, StandardCharsets.ISO_8859_1));
+        }
         StringBuilder uri = new StringBuilder("file://");
         for (byte b : absolute) {
             boolean plain = b == '/'
@@ -122,6 +131,21 @@ final class PathBytes {
     }
 
     private static boolean isAscii(String text) {
-        return text.chars().allMatch(c -> c < 0x80);
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the bytes are printable ASCII without a percent sign, as all names that PostgreSQL gives. */
+    private static boolean needsNoEscape(byte[] raw) {
+        for (byte b : raw) {
+            if (b < 0x20 || b == '%' || b == 0x7f) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -3,8 +3,6 @@ package io.tidemark.pipeline.catalog.manifest;
 import io.tidemark.crypto.postgres.ForkNumber;
 import io.tidemark.crypto.postgres.RelFileLocator;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A file that belongs to a relation. Each fork of a relation is split into files of limited size, which are numbered from 0.
@@ -13,9 +11,8 @@ public record RelationSegment(RelFileLocator locator, ForkNumber fork, int segme
     private static final long DEFAULT_TABLESPACE = 1663;
     private static final long GLOBAL_TABLESPACE = 1664;
 
-    private static final Pattern FILE =
-            Pattern.compile("([1-9][0-9]{0,9})(_(?:fsm|vm|init))?(?:\\.([1-9][0-9]{0,8}))?");
-    private static final Pattern OID = Pattern.compile("[1-9][0-9]{0,9}");
+    private static final int OID_DIGITS = 10;
+    private static final int SEGMENT_DIGITS = 9;
 
     public RelationSegment {
         if (segment < 0) {
@@ -47,19 +44,33 @@ public record RelationSegment(RelFileLocator locator, ForkNumber fork, int segme
     }
 
     private static Optional<RelationSegment> segment(long tablespace, long database, String name) {
-        Matcher matcher = FILE.matcher(name);
-        if (!matcher.matches() || !isOid(matcher.group(1))) {
+        int dot = name.indexOf('.');
+        String fork = dot < 0 ? name : name.substring(0, dot);
+        int line = fork.indexOf('_');
+        String number = line < 0 ? fork : fork.substring(0, line);
+        String suffix = fork.substring(number.length());
+        boolean isFork = suffix.isEmpty() || suffix.equals("_fsm") || suffix.equals("_vm") || suffix.equals("_init");
+        String segment = dot < 0 ? "0" : name.substring(dot + 1);
+        if (!isOid(number) || !isFork || dot >= 0 && !isNumber(segment, SEGMENT_DIGITS)) {
             return Optional.empty();
         }
-        String suffix = matcher.group(2) == null ? "" : matcher.group(2);
-        String segment = matcher.group(3) == null ? "0" : matcher.group(3);
         return Optional.of(new RelationSegment(
-                new RelFileLocator(tablespace, database, Long.parseLong(matcher.group(1))),
+                new RelFileLocator(tablespace, database, Long.parseLong(number)),
                 ForkNumber.ofSuffix(suffix),
                 Integer.parseInt(segment)));
     }
 
     private static boolean isOid(String text) {
-        return OID.matcher(text).matches() && Long.parseLong(text) <= 0xFFFFFFFFL;
+        return isNumber(text, OID_DIGITS) && Long.parseLong(text) <= 0xFFFFFFFFL;
+    }
+
+    /** Whether the text is a number above 0 without leading zeros. */
+    private static boolean isNumber(String text, int mostDigits) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < (i == 0 ? '1' : '0') || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= mostDigits;
     }
 }

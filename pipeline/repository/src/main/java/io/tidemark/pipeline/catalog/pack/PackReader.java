@@ -24,7 +24,7 @@ public final class PackReader {
     /** 32 windows of 256 KiB need 8 MiB. */
     private static final int WINDOWS = 32;
     /** Ranges of this length or more are read without windows. */
-    private static final int LARGE_BYTES = 128 << 10;
+    static final int LARGE_BYTES = 128 << 10;
 
     /** Each header has 40 bytes. */
     private static final int HEADERS = 4096;

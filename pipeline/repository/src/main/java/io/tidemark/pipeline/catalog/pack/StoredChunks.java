@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.catalog.pack;
 
+import static io.tidemark.sinks.SideBySide.sideBySide;
+import static java.util.Objects.requireNonNull;
+
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
@@ -11,9 +14,16 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -22,6 +32,13 @@ import reactor.core.scheduler.Scheduler;
  * more is refused before memory is allocated for it.
  */
 public final class StoredChunks {
+    /** The order in which chunks lie in the repository. */
+    public static final Comparator<ChunkReference> IN_PACKS = (one, other) -> one.pack() == other.pack()
+            ? Long.compare(one.offset(), other.offset())
+            : Integer.compare(one.pack(), other.pack());
+
+    private static final int RANGES_AT_ONCE = 4;
+
     private final PackReader packs;
     private final SystemIdentifier system;
     private final Map<Integer, ManifestLine.Pack> named;
@@ -50,6 +67,63 @@ public final class StoredChunks {
         });
     }
 
+    /**
+     * Reads many chunks. Neighbours are read with one request, and expanded in one task on the CPU scheduler. Fails as {@link #read} does.
+     *
+     * @param use makes the result for a chunk from its bytes, which it may keep; called for several chunks at once
+     * @return the results, in the order of the chunks
+     */
+    public <T> Mono<List<T>> readAll(List<ChunkReference> chunks, BiFunction<ChunkReference, byte[], T> use) {
+        return Mono.defer(() -> {
+            Map<ChunkReference, T> results = new ConcurrentHashMap<>();
+            return Flux.fromIterable(neighbours(chunks))
+                    .transform(sideBySide(
+                            near -> read(near, (chunk, bytes) -> results.put(chunk, use.apply(chunk, bytes))),
+                            RANGES_AT_ONCE))
+                    .then(Mono.fromSupplier(() -> chunks.stream()
+                            .map(chunk -> requireNonNull(results.get(chunk)))
+                            .toList()));
+        });
+    }
+
+    /** Groups the chunks so that {@link PackReader} cuts each group out of its windows, unless it is a single large chunk. */
+    private static List<List<ChunkReference>> neighbours(List<ChunkReference> chunks) {
+        List<ChunkReference> sorted = new ArrayList<>(chunks);
+        sorted.sort(IN_PACKS);
+        List<List<ChunkReference>> groups = new ArrayList<>();
+        int from = 0;
+        for (int i = 1; i <= sorted.size(); i++) {
+            ChunkReference first = sorted.get(from);
+            if (i == sorted.size()
+                    || sorted.get(i).pack() != first.pack()
+                    || first.storedLength() >= PackReader.LARGE_BYTES
+                    || sorted.get(i).end() - first.offset() >= PackReader.LARGE_BYTES) {
+                groups.add(sorted.subList(from, i));
+                from = i;
+            }
+        }
+        return groups;
+    }
+
+    private Mono<Void> read(List<ChunkReference> near, BiConsumer<ChunkReference, byte[]> use) {
+        ManifestLine.Pack pack = pack(near.get(0).pack());
+        ObjectName name = nameOf(pack);
+        long start = near.get(0).offset();
+        long end = near.stream().mapToLong(ChunkReference::end).max().orElseThrow();
+        return packs.read(name, ByteRange.of(start, end - start), pack.objectLength())
+                .publishOn(cpu)
+                .doOnNext(frames -> {
+                    try (ZstdDecompressCtx context = new ZstdDecompressCtx()) {
+                        for (ChunkReference chunk : near) {
+                            int at = Math.toIntExact(chunk.offset() - start);
+                            use.accept(
+                                    chunk, arrayOf(expanded(context, name, chunk, frames, at, ByteBuffer::allocate)));
+                        }
+                    }
+                })
+                .then();
+    }
+
     public ManifestLine.Pack pack(int number) {
         ManifestLine.Pack pack = named.get(number);
         if (pack == null) {
@@ -70,6 +144,18 @@ public final class StoredChunks {
      */
     public static ByteBuffer expanded(
             ObjectName pack, ChunkReference chunk, byte[] frames, int at, IntFunction<ByteBuffer> memory) {
+        try (ZstdDecompressCtx context = new ZstdDecompressCtx()) {
+            return expanded(context, pack, chunk, frames, at, memory);
+        }
+    }
+
+    private static ByteBuffer expanded(
+            ZstdDecompressCtx context,
+            ObjectName pack,
+            ChunkReference chunk,
+            byte[] frames,
+            int at,
+            IntFunction<ByteBuffer> memory) {
         long claimed = Zstd.getFrameContentSize(frames, at, chunk.storedLength());
         if (claimed != chunk.length()) {
             throw failed(
@@ -79,7 +165,7 @@ public final class StoredChunks {
                     null);
         }
         ByteBuffer plain = memory.apply(chunk.length());
-        try (ZstdDecompressCtx context = new ZstdDecompressCtx()) {
+        try {
             int expanded = plain.isDirect()
                     ? context.decompressByteArrayToDirectByteBuffer(
                             plain, 0, chunk.length(), frames, at, chunk.storedLength())

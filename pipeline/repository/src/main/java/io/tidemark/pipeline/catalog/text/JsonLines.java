@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.catalog.text;
 
+import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -28,5 +29,22 @@ public final class JsonLines {
             throw new UncheckedIOException(e);
         }
         return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Appends a string in its quotes, for a line that is put together by hand. */
+    public static void quote(StringBuilder out, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+                out.append(new JsonPrimitive(text));
+                return;
+            }
+        }
+        out.append('"').append(text).append('"');
+    }
+
+    /** Closes the object of a line that is put together by hand, and returns it with its newline. */
+    public static byte[] end(StringBuilder out) {
+        return out.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -10,24 +10,47 @@ import java.util.Locale;
 
 /** Writes and reads times as the repository format has them: RFC 3339 in UTC with six digits of a second. */
 public final class UtcTime {
-    private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern(
-                    "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
-            .withResolverStyle(ResolverStyle.STRICT);
-
     private static final String PATTERN = "0000-00-00T00:00:00.000000Z";
 
     private UtcTime() {}
 
+    /** Java's formatter is slow to load and to run, so only times outside of {@link #PATTERN} use it. */
+    private static final class Form {
+        static final DateTimeFormatter ANY_YEAR = DateTimeFormatter.ofPattern(
+                        "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+                .withResolverStyle(ResolverStyle.STRICT);
+    }
+
     /** Returns a text such as {@code 2026-11-22T15:00:00.000000Z}. Parts of a microsecond are cut off. */
     public static String format(Instant time) {
-        return FORM.format(time.atOffset(ZoneOffset.UTC));
+        LocalDateTime at = LocalDateTime.ofEpochSecond(time.getEpochSecond(), time.getNano(), ZoneOffset.UTC);
+        if (at.getYear() < 0 || at.getYear() > 9999) {
+            return Form.ANY_YEAR.format(at);
+        }
+        char[] text = PATTERN.toCharArray();
+        put(text, 4, at.getYear());
+        put(text, 7, at.getMonthValue());
+        put(text, 10, at.getDayOfMonth());
+        put(text, 13, at.getHour());
+        put(text, 16, at.getMinute());
+        put(text, 19, at.getSecond());
+        put(text, 26, at.getNano() / 1000);
+        return new String(text);
+    }
+
+    /** Writes the digits of a number so that they end before {@code end}. */
+    private static void put(char[] text, int end, int number) {
+        int at = end;
+        for (int left = number; left > 0; left /= 10) {
+            text[--at] = (char) ('0' + left % 10);
+        }
     }
 
     /** @throws IllegalArgumentException for any other form or time zone */
     public static Instant parse(String text) {
         try {
             if (hasForm(text)) {
-                // An index has thousands of times, for which the formatter would need a second.
+
                 return LocalDateTime.of(
                                 number(text, 0, 4),
                                 number(text, 5, 7),
@@ -38,7 +61,7 @@ public final class UtcTime {
                                 1000 * number(text, 20, 26))
                         .toInstant(ZoneOffset.UTC);
             }
-            return LocalDateTime.parse(text, FORM).toInstant(ZoneOffset.UTC);
+            return LocalDateTime.parse(text, Form.ANY_YEAR).toInstant(ZoneOffset.UTC);
         } catch (DateTimeException refused) {
             throw new IllegalArgumentException(
                     "not a time: '" + text + "', expected a time such as 2026-11-22T15:00:00.000000Z", refused);

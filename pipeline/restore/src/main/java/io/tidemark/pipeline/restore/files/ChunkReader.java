@@ -9,6 +9,7 @@ import io.tidemark.pipeline.catalog.pack.PackReader;
 import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import io.tidemark.sinks.ObjectName;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import reactor.core.publisher.Flux;
@@ -35,6 +36,11 @@ public final class ChunkReader {
     /** Reads one chunk, as {@link StoredChunks#read} describes. */
     Mono<byte[]> read(ChunkReference chunk) {
         return stored.read(chunk);
+    }
+
+    /** Reads many chunks, as {@link StoredChunks#readAll} describes. */
+    <T> Mono<List<T>> readAll(List<ChunkReference> chunks, BiFunction<ChunkReference, byte[], T> use) {
+        return stored.readAll(chunks, use);
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.restore.files;
 
 import io.tidemark.pipeline.catalog.manifest.ChunkReference;
+import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import io.tidemark.sinks.ByteRange;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 
 /** Chunks that lie next to each other in one pack, so that one request reads them all. Pure. */
@@ -21,7 +21,7 @@ public record ChunkRun(int pack, ByteRange range, List<ChunkReference> chunks) {
      */
     public static List<ChunkRun> of(Collection<ChunkReference> chunks, long mostBytes) {
         List<ChunkReference> sorted = new ArrayList<>(chunks);
-        sorted.sort(Comparator.comparingInt(ChunkReference::pack).thenComparingLong(ChunkReference::offset));
+        sorted.sort(StoredChunks.IN_PACKS);
         List<ChunkRun> runs = new ArrayList<>();
         int from = 0;
         for (int i = 1; i <= sorted.size(); i++) {

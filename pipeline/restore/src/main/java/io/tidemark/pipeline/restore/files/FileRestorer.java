@@ -27,9 +27,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
@@ -108,6 +111,93 @@ public final class FileRestorer {
                         e -> RestoreFailure.writing(file.path().toString(), e));
     }
 
+    /**
+     * Restores small relation files as a whole, whatever is on the disk. Each step is done for all of them at once, because a change
+     * of the thread costs more than the work on such a file.
+     */
+    public Mono<Void> restoreAll(List<PlacedFile> batch, FileChange.Choice changes) {
+        List<ChunkReference> layouts = batch.stream()
+                .map(one -> one.file().layout())
+                .filter(Objects::nonNull)
+                .toList();
+        return chunks.readAll(layouts, (layout, line) -> line)
+                .map(lines -> assemblies(batch, lines.iterator()))
+                .flatMap(all -> filled(all)
+                        .thenMany(Flux.fromIterable(all))
+                        .transform(inTurn(one -> changed(one, changes)))
+                        .collectList()
+                        .publishOn(files)
+                        .doOnNext(contents -> {
+                            PlacedFile.writeAll(batch, contents);
+                            for (Assembly one : all) {
+                                done(one.file.size());
+                                one.parts.list().forEach(this::used);
+                            }
+                        }))
+                .then()
+                .onErrorMap(Unreadable::isFromRepository, SourceLost::new);
+    }
+
+    /** A small file while it is put together in memory. */
+    private static final class Assembly {
+        private final StoredFile file;
+        private final Parts parts;
+        private final byte[] content;
+
+        Assembly(StoredFile file, Parts parts) {
+            this.file = file;
+            this.parts = parts;
+            this.content = new byte[Math.toIntExact(file.size())];
+        }
+    }
+
+    private List<Assembly> assemblies(List<PlacedFile> batch, Iterator<byte[]> layouts) {
+        List<Assembly> all = new ArrayList<>(batch.size());
+        for (PlacedFile one : batch) {
+            all.add(new Assembly(
+                    one.file(), one.file().layout() == null ? NO_PARTS : parts(one.file(), layouts.next())));
+        }
+        return all;
+    }
+
+    /** Copies each stored chunk to its places. The other places stay zeros. */
+    private Mono<Void> filled(List<Assembly> all) {
+        Map<ChunkReference, List<Map.Entry<Assembly, Part>>> users = new HashMap<>();
+        for (Assembly one : all) {
+            for (Part part : one.parts.list()) {
+                if (part.chunk() instanceof LayoutChunk.Stored stored) {
+                    users.computeIfAbsent(stored.reference(), any -> new ArrayList<>(1))
+                            .add(Map.entry(one, part));
+                }
+            }
+        }
+        return chunks.readAll(List.copyOf(users.keySet()), (chunk, bytes) -> {
+                    requireNonNull(users.get(chunk)).forEach(user -> fill(user.getKey(), user.getValue(), bytes));
+                    return chunk;
+                })
+                .then();
+    }
+
+    private void fill(Assembly one, Part part, byte[] chunk) {
+        compare(one.file, part, one.parts.pages(), ByteBuffer.wrap(chunk));
+        for (Extent extent : part.extents()) {
+            System.arraycopy(
+                    chunk, (int) extent.offsetInChunk(), one.content, (int) extent.offset(), (int) extent.length());
+        }
+    }
+
+    private Mono<byte[]> changed(Assembly one, FileChange.Choice changes) {
+        return changes.changeOf(one.file, one.parts.zeros(), () -> beginning(one.parts))
+                .map(given -> {
+                    try (FileChange change = given) {
+                        if (one.content.length > 0) {
+                            change.apply(one.content, 0, one.content.length, 0);
+                        }
+                        return one.content;
+                    }
+                });
+    }
+
     /** Makes a file of the same length that holds only zeros and takes no space on the disk. */
     public Mono<Void> leaveOut(StoredFile file, SafeDirectory into, FilePath path) {
         return onFiles(() -> {
@@ -158,12 +248,13 @@ public final class FileRestorer {
     private record Parts(List<Part> list, PageList pages, List<PageSpan> zeros, PageList known) {}
 
     private static final PageList NOT_COMPARED = PageList.EMPTY;
+    private static final Parts NO_PARTS = new Parts(List.of(), NOT_COMPARED, List.of(), NOT_COMPARED);
 
     private Mono<Parts> parts(StoredFile file) {
         ChunkReference layout = file.layout();
         if (layout == null) {
             done(0);
-            return Mono.just(new Parts(List.of(), NOT_COMPARED, List.of(), NOT_COMPARED));
+            return Mono.just(NO_PARTS);
         }
         return chunks.read(layout).map(line -> parts(file, line));
     }

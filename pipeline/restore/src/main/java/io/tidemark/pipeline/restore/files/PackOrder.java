@@ -2,8 +2,8 @@ package io.tidemark.pipeline.restore.files;
 
 import static io.tidemark.sinks.InTurn.inTurn;
 
-import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.StoredFile;
+import io.tidemark.pipeline.catalog.pack.StoredChunks;
 import java.util.Comparator;
 import reactor.core.publisher.Flux;
 
@@ -16,10 +16,8 @@ public final class PackOrder {
     private static final int BYTES_OF_FILE = 1024;
 
     private static final int LEAST_FILES = 1024;
-    private static final Comparator<StoredFile> ORDER = Comparator.comparing(
-            StoredFile::layout,
-            Comparator.nullsFirst(
-                    Comparator.comparingInt(ChunkReference::pack).thenComparingLong(ChunkReference::offset)));
+    private static final Comparator<StoredFile> ORDER =
+            Comparator.comparing(StoredFile::layout, Comparator.nullsFirst(StoredChunks.IN_PACKS));
 
     private PackOrder() {}
 

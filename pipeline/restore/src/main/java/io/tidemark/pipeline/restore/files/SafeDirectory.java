@@ -110,12 +110,10 @@ public final class SafeDirectory {
             });
         }
 
-        /** Sets mode and time. Nothing is durable before {@link SafeDirectory#sync(FilePath)}. */
+        /** Sets mode and time. Nothing is durable before {@link SafeDirectory#sync(OpenParent, FilePath)}. */
         void settle(FileMode mode, Instant modified) throws IOException {
             gate.through(() -> {
-                permit(mode);
-                FileTime time = FileTime.from(modified);
-                attributes().setTimes(time, time, null);
+                SafeDirectory.settle(parent, name, mode, modified);
                 return mode;
             });
         }
@@ -160,20 +158,46 @@ public final class SafeDirectory {
         Path file = path.under(base);
         SecureDirectoryStream<Path> parent = parentOf(file);
         try {
-            Path name = file.getFileName();
-            if (start != DirectoryState.FRESH) {
-                requireFileOrNothing(parent, name, path);
-            }
-            if (start == DirectoryState.STOPPED_CLUSTER && hasOtherName(file)) {
-                parent.deleteFile(name);
-            }
-            SeekableByteChannel channel =
-                    parent.newByteChannel(name, options, PosixFilePermissions.asFileAttribute(OWNER_FILE));
-            return new OpenFile(parent, name, (FileChannel) channel, gate);
+            return new OpenFile(parent, file.getFileName(), channel(parent, file, path, options), gate);
         } catch (IOException | RuntimeException e) {
             parent.close();
             throw e;
         }
+    }
+
+    private FileChannel channel(SecureDirectoryStream<Path> parent, Path file, FilePath path, Set<OpenOption> options)
+            throws IOException {
+        Path name = file.getFileName();
+        if (start != DirectoryState.FRESH) {
+            requireFileOrNothing(parent, name, path);
+        }
+        if (start == DirectoryState.STOPPED_CLUSTER && hasOtherName(file)) {
+            parent.deleteFile(name);
+        }
+        return (FileChannel) parent.newByteChannel(name, options, PosixFilePermissions.asFileAttribute(OWNER_FILE));
+    }
+
+    /** Writes a whole file with its mode and time. Nothing is durable before {@link #sync(OpenParent, FilePath)}. */
+    void write(OpenParent open, FilePath path, ByteBuffer content, FileMode mode, Instant modified) throws IOException {
+        gate.through(() -> {
+            Path file = path.under(base);
+            SecureDirectoryStream<Path> parent = open.of(file, this::parentOf);
+            try (FileChannel channel = channel(parent, file, path, start == DirectoryState.FRESH ? NEW : OVER)) {
+                while (content.hasRemaining()) {
+                    channel.write(content);
+                }
+            }
+            settle(parent, file.getFileName(), mode, modified);
+            return path;
+        });
+    }
+
+    private static void settle(SecureDirectoryStream<Path> parent, Path name, FileMode mode, Instant modified)
+            throws IOException {
+        PosixFileAttributeView view =
+                parent.getFileAttributeView(name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        view.setPermissions(fileMode(mode));
+        view.setTimes(FileTime.from(modified), FileTime.from(modified), null);
     }
 
     /**
@@ -195,11 +219,11 @@ public final class SafeDirectory {
     }
 
     /** Makes a closed file durable. If the kernel could not write a part of it earlier, the error is reported here. */
-    public void sync(FilePath path) throws IOException {
+    void sync(OpenParent open, FilePath path) throws IOException {
         gate.through(() -> {
             Path file = path.under(base);
-            try (SecureDirectoryStream<Path> parent = parentOf(file);
-                    SeekableByteChannel channel = parent.newByteChannel(file.getFileName(), TO_SYNC)) {
+            try (SeekableByteChannel channel =
+                    open.of(file, this::parentOf).newByteChannel(file.getFileName(), TO_SYNC)) {
                 ((FileChannel) channel).force(true);
                 return path;
             }

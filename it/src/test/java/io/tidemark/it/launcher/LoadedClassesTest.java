@@ -1,0 +1,67 @@
+package io.tidemark.it.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Most of a short command's time is the loading of classes. So each command must load only what it uses. */
+final class LoadedClassesTest {
+    @TempDir
+    private Path scratch;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--version", "--help"})
+    void versionAndHelp_loadNoLibraryButReactorsTypes(String option) throws IOException, InterruptedException {
+        List<String> loaded = loaded(option);
+
+        assertThat(loaded).noneMatch(name -> name.matches("(picocli|ch|org.slf4j|io.netty|software|com.google)\\..*"));
+        assertThat(loaded).hasSizeLessThan(1000);
+    }
+
+    @Test
+    void info_loadsNoOtherCommand_andNoParserOfXml() throws IOException, InterruptedException {
+        Path frozen = Installation.sourceTree().resolve("it/src/test/resources/frozen");
+        Path key = Files.copy(frozen.resolve("box.key"), scratch.resolve("box.key"));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        String cluster;
+        try (Stream<Path> clusters = Files.list(frozen.resolve("repository"))) {
+            cluster = clusters.findFirst().orElseThrow().getFileName().toString();
+        }
+        Path configuration = Files.writeString(
+                scratch.resolve("tidemark.yaml"), """
+                cluster: { %s: { data-directory: "%s/data" } }
+                repository: { local: { directory: "%s/repository" } }
+                keys: { memory: "%s", provider: { box: { file: "%s" } }, recipients: [{ provider: box }] }
+                """.formatted(cluster, scratch, frozen, scratch, key));
+
+        List<String> loaded = loaded("info", "--config", configuration.toString());
+
+        assertThat(loaded)
+                .filteredOn(name -> name.matches("io\\.tidemark\\.pipeline\\.cli\\..*Command"))
+                .containsOnly("io.tidemark.pipeline.cli.RootCommand", "io.tidemark.pipeline.cli.info.InfoCommand");
+        assertThat(loaded).noneMatch(name -> name.matches("(org\\.xml|javax\\.xml|java\\.sql|software)\\..*"));
+        assertThat(loaded).hasSizeLessThan(5200);
+    }
+
+    private List<String> loaded(String... arguments) throws IOException, InterruptedException {
+        Path log = scratch.resolve("classes");
+        Launch.Ended ended = Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), arguments)
+                .with("TIDEMARK_JAVA_OPTS", "-Xlog:class+load:file=" + log + ":none")
+                .run();
+        assertThat(ended.code()).as(ended.said()).isZero();
+        List<String> names = Files.readAllLines(log).stream()
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+        assertThat(names).contains("io.tidemark.pipeline.Main");
+        return names;
+    }
+}

@@ -1,0 +1,70 @@
+package io.tidemark.pipeline.cli.text;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.StringJoiner;
+
+/**
+ * Sets Logback up, which finds this class as a service. To read the same from XML and a pattern took longer than the start of Java.
+ * Logs go to standard error, so that results on standard output stay clean.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+    @Override
+    public ExecutionStatus configure(LoggerContext logs) {
+        if (System.getProperty("logback.configurationFile") != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(logs);
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setLayout(new Line());
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
+        stderr.setContext(logs);
+        stderr.setTarget("System.err");
+        stderr.setEncoder(encoder);
+        stderr.start();
+        logs.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(stderr);
+        logs.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+        logs.getLogger("tidemark").setLevel(Level.toLevel(System.getProperty("tidemark.log.level", "INFO")));
+        // Who waited for a connection that ended with the process is not there to be told.
+        logs.getLogger("io.netty.util.concurrent.DefaultPromise.rejectedExecution")
+                .setLevel(Level.OFF);
+        // Azure's SDK logs each error before it passes it on, also that an object is absent.
+        logs.getLogger("com.azure").setLevel(Level.OFF);
+        // On a host without a network card, Netty warns that it takes random bytes for the names of its channels.
+        logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.OFF);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** The time in the host's zone, the level, the message, and the fields as {@code name=value}. No stack trace. */
+    private static final class Line extends LayoutBase<ILoggingEvent> {
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            StringJoiner fields = new StringJoiner(" ");
+            if (event.getKeyValuePairs() != null) {
+                event.getKeyValuePairs().forEach(field -> fields.add(field.key + "=" + field.value));
+            }
+            String level = event.getLevel().toString();
+            return Time.FORM.format(event.getInstant()) + " " + level + " ".repeat(6 - level.length())
+                    + event.getFormattedMessage() + " " + fields + "\n";
+        }
+    }
+
+    /** Is loaded with the first line, which most commands never write. */
+    private static final class Time {
+        static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT)
+                .withZone(ZoneId.systemDefault());
+    }
+}
