@@ -85,7 +85,7 @@ class PackingTest {
             for (String chunk : chunks.split(" ", -1)) {
                 FileProgress file = files.computeIfAbsent(chunk.charAt(0), PackingTest::file);
                 ChunkEnd end = chunk.endsWith("!") ? ChunkEnd.OF_FILE : ChunkEnd.NOT_YET;
-                packing.accept(Piece.Chunk.read(file, new ChunkSlot(), chunk.charAt(1) - '0', PAGE, end)
+                packing.accept(Piece.Chunk.read(file, ChunkSlot.forSmall(PAGE), chunk.charAt(1) - '0', PAGE, end)
                         .with(new Piece.Findings(new Piece.Storing.Zeros(), List.of(), new long[1], List.of())));
             }
             packing.end().forEach(NewPack::release);
