@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -103,14 +106,29 @@ final class CredentialSource implements IdentityProvider<AwsCredentialsIdentity>
         return found;
     }
 
-    /** Returns the credentials that were given to the client last; null if there were none. */
-    @Nullable
-    AwsCredentialsIdentity last() {
-        return last;
+    /**
+     * Sends a request, and once more if the store has refused the credentials and there are fresh ones.
+     *
+     * @param once sends it and translates its errors, which it must signal on a thread that may block
+     */
+    <T> Mono<T> renewing(
+            Supplier<CompletableFuture<T>> request, Function<Supplier<CompletableFuture<T>>, Mono<T>> once) {
+        return Mono.defer(() -> {
+            AtomicReference<@Nullable AwsCredentialsIdentity> used = new AtomicReference<>();
+            return once.apply(() -> {
+                        CompletableFuture<T> answer = request.get();
+                        used.set(last);
+                        return answer;
+                    })
+                    .onErrorResume(S3Failure::isAboutCredentials, refusal -> {
+                        AwsCredentialsIdentity refused = used.get();
+                        return refused != null && replace(refused) ? once.apply(request) : Mono.error(refusal);
+                    });
+        });
     }
 
     /** Fetches new credentials, because the store has refused these. Returns whether others were found. Blocks. */
-    boolean replace(AwsCredentialsIdentity refused) {
+    private boolean replace(AwsCredentialsIdentity refused) {
         synchronized (this) {
             // The SDK's providers cannot be told to forget. Of many requests that are refused at once, only the first
             // makes a new one.

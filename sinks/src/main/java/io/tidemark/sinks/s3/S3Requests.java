@@ -12,12 +12,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.ChecksumAlgorithm;
@@ -80,20 +78,7 @@ final class S3Requests {
 
     /** Sends a request and translates its errors. If the store refuses the credentials and there are fresh ones, sends it once more. */
     <T> Mono<T> call(Request asked, Supplier<CompletableFuture<T>> request) {
-        return Mono.defer(() -> {
-            AtomicReference<@Nullable AwsCredentialsIdentity> used = new AtomicReference<>();
-            return once(asked, () -> {
-                        CompletableFuture<T> answer = request.get();
-                        used.set(failure.credentials().last());
-                        return answer;
-                    })
-                    .onErrorResume(S3Failure::isAboutCredentials, refusal -> {
-                        AwsCredentialsIdentity refused = used.get();
-                        return refused != null && failure.credentials().replace(refused)
-                                ? once(asked, request)
-                                : Mono.error(refusal);
-                    });
-        });
+        return failure.credentials().renewing(request, sending -> once(asked, sending));
     }
 
     private <T> Mono<T> once(Request asked, Supplier<CompletableFuture<T>> request) {

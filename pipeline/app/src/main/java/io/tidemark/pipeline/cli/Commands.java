@@ -14,6 +14,7 @@ import io.tidemark.pipeline.cli.command.Contract;
 import io.tidemark.pipeline.cli.command.Invocation;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.daemon.DaemonCommand;
+import io.tidemark.pipeline.cli.daemon.NotifyCommand;
 import io.tidemark.pipeline.cli.daemon.ScheduledBackupCommand;
 import io.tidemark.pipeline.cli.extras.DemoCommand;
 import io.tidemark.pipeline.cli.info.InfoCommand;
@@ -55,7 +56,7 @@ public final class Commands {
         groups.put("Set up", List.of("setup", "init", "config", "completion"));
         groups.put("Archiving, run by PostgreSQL", List.of("archive-push", "archive-get", "receive", "daemon"));
         groups.put("Back up and restore", List.of("backup", "restore", "extract", "patroni", "info", "timeline"));
-        groups.put("Check", List.of("check", "verify", "rehearse"));
+        groups.put("Check", List.of("check", "verify", "rehearse", "notify"));
         groups.put("Maintain repositories", List.of("expire", "wal", "copy", "repair"));
         groups.put("Manage keys", List.of("keys", "kmip", "tde"));
         return groups;
@@ -82,6 +83,7 @@ public final class Commands {
             case "check" -> new CheckCommand();
             case "verify" -> new VerifyCommand();
             case "rehearse" -> new RehearseCommand();
+            case "notify" -> new NotifyCommand();
             case "expire" -> new ExpireCommand();
             case "wal" -> new WalCommand();
             case "copy" -> new CopyCommand();

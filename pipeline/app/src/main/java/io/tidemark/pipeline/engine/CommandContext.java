@@ -235,11 +235,6 @@ public final class CommandContext {
         return all;
     }
 
-    /** Returns the variables of this process, from which settings may take secrets. */
-    public Map<String, String> environment() {
-        return engine.environment();
-    }
-
     /** Returns the keys that the configuration names. */
     public synchronized ConfiguredKeys keys() {
         if (keys == null) {

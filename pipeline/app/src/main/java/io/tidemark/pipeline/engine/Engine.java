@@ -45,7 +45,7 @@ public final class Engine {
         return random;
     }
 
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return environment;
     }
 

@@ -46,7 +46,7 @@ final class SecretUrl {
     @SuppressWarnings("UnusedException")
     URI read() {
         try {
-            URI url = new URI(new String(place.read(setting, context.environment())).strip());
+            URI url = new URI(new String(place.read(setting, context.engine().environment())).strip());
             if (url.getHost() != null
                     && url.getPort() <= 65_535
                     && ("https".equals(url.getScheme()) || "http".equals(url.getScheme()))) {
@@ -135,7 +135,7 @@ final class SecretUrl {
             http = new Http(
                     trusted(context.configuration().notifications().trust()),
                     context.files(),
-                    proxy == null ? null : proxy.read(context.environment()));
+                    proxy == null ? null : proxy.read(context.engine().environment()));
         }
         return http;
     }

@@ -127,7 +127,14 @@ final class InfoOfEncryptedWalTest {
         return new Answer<>(
                 settings,
                 "/backup/tidemark/prod",
-                new Contents(planted.info(), Map.of(), Map.of(), planted.brief(), Rehearsals.NONE, Production.NONE),
+                new Contents(
+                        planted.info(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        planted.brief(),
+                        Rehearsals.NONE,
+                        Production.NONE),
                 null);
     }
 
