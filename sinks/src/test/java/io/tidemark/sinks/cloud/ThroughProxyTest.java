@@ -109,16 +109,18 @@ final class ThroughProxyTest {
         try (ScriptedHttp tokens = new ScriptedHttp(call -> TOKEN);
                 ScriptedHttp azure = emptyAzure();
                 ScriptedHttp google = new ScriptedHttp(new ScriptedGcs())) {
-            client(azure, tokens)
-                    .open(Vendor.AZURE, Login.METADATA, "container")
-                    .store("prod")
-                    .stat(NAME)
-                    .block();
-            client(google, tokens)
-                    .open(Vendor.GOOGLE, Login.METADATA, "bucket")
-                    .store("prod")
-                    .stat(NAME)
-                    .block();
+            assertThat(client(azure, tokens)
+                            .open(Vendor.AZURE, Login.METADATA, "container")
+                            .store("prod")
+                            .stat(NAME)
+                            .block())
+                    .isNull();
+            assertThat(client(google, tokens)
+                            .open(Vendor.GOOGLE, Login.METADATA, "bucket")
+                            .store("prod")
+                            .stat(NAME)
+                            .block())
+                    .isNull();
 
             assertThat(tokens.calls()).hasSize(2);
             assertThat(requestsFor(tokens)).isZero();
@@ -139,10 +141,11 @@ final class ThroughProxyTest {
                     "AZURE_FEDERATED_TOKEN_FILE",
                     Files.writeString(directory.resolve("token"), "pod").toString()));
 
-            client.open(Vendor.AZURE, Login.WORKLOAD, "container")
-                    .store("prod")
-                    .stat(NAME)
-                    .block();
+            assertThat(client.open(Vendor.AZURE, Login.WORKLOAD, "container")
+                            .store("prod")
+                            .stat(NAME)
+                            .block())
+                    .isNull();
 
             assertThat(requestsFor(tokens)).isPositive();
         }
@@ -163,10 +166,11 @@ final class ThroughProxyTest {
     {"type": "external_account", "audience": "pool", "subject_token_type": "urn:ietf:params:oauth:token-type:jwt",
      "token_url": "%s/v1/token", "credential_source": {"url": "%s/token"}}""".formatted(exchange.endpoint(), machine.endpoint()));
 
-            client.open(Vendor.GOOGLE, Login.CREDENTIALS_FILE, "bucket")
-                    .store("prod")
-                    .stat(NAME)
-                    .block();
+            assertThat(client.open(Vendor.GOOGLE, Login.CREDENTIALS_FILE, "bucket")
+                            .store("prod")
+                            .stat(NAME)
+                            .block())
+                    .isNull();
 
             assertThat(requestsFor(exchange)).isPositive();
             assertThat(machine.calls()).isNotEmpty();

@@ -1,10 +1,12 @@
 package io.tidemark.pipeline.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pipeline.cli.TestCommands;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.event.EventLog;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
@@ -62,9 +64,10 @@ final class StorageClassTest {
                     context.configuration().cluster("prod"),
                     context.configuration().repositories(List.of()).get(0));
 
-            NAMES.forEach(name -> store.putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[] {1}))
-                    .onErrorComplete()
-                    .block());
+            for (String name : NAMES) {
+                assertThatThrownBy(store.putIfAbsent(ObjectName.of(name), ObjectBody.of(new byte[] {1}))::block)
+                        .isInstanceOf(AccessRefused.class);
+            }
             context.close();
             context.settle();
         }
