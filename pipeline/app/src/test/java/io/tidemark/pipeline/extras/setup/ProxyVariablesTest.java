@@ -3,8 +3,15 @@ package io.tidemark.pipeline.extras.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.pipeline.config.ProxySettings;
+import io.tidemark.pipeline.config.SecretReference;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.failure.UsageError;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +41,31 @@ final class ProxyVariablesTest {
         assertThat(proxy.password()).isEqualTo("p+w@d");
         assertThat(ProxyVariables.in(Map.of("https_proxy", "", "NO_PROXY", "a")))
                 .isEmpty();
+    }
+
+    @Test
+    void setup_proposesTheProxyForABucket_andPutsItsPasswordIntoAFile() {
+        Path file = Path.of("/etc/tidemark/tidemark.yaml");
+        Function<String, NewInstallation> to = repository -> new NewInstallation(
+                file,
+                "main",
+                new LocalServer(Path.of("/srv/pg"), "host=/tmp"),
+                RepositoryAddress.parse(repository, Path.of("/")),
+                List.of(),
+                Map.of("https_proxy", "http://backup:secret@proxy.example.com:3128", "NO_PROXY", "*.corp,::1"));
+        NewInstallation bucket = to.apply("s3://backups/prod");
+
+        assertThat(ConfigurationReader.readAgain(bucket.text(), List.of(), Map.of(), Path.of("/"))
+                        .configuration()
+                        .proxy())
+                .isEqualTo(new ProxySettings(
+                        URI.create("http://proxy.example.com:3128"),
+                        "backup",
+                        new SecretReference.OfFile(file.resolveSibling("proxy.password")),
+                        List.of("*.corp", "::1")));
+        assertThat(bucket.credentialFiles()).containsExactly(file.resolveSibling("proxy.password"));
+        assertThat(bucket.text().content()).doesNotContain("secret");
+        assertThat(to.apply("/backup").text().content()).doesNotContain("proxy");
     }
 
     @ParameterizedTest
