@@ -57,13 +57,16 @@ public final class TargetChoice {
         if (asked != null) {
             TimelinePath path = timelines.path(asked).orElseThrow(() -> model.missingHistory(asked));
             return newestOn(path)
-                    .map(backup -> new Choice(backup, path, "chosen for this target"))
+                    .map(backup -> new Choice(
+                            backup,
+                            path,
+                            goal.follow() == RecoveryGoal.Follow.TARGET ? "as asked" : "chosen for this target"))
                     .orElseThrow(() -> noBackup(List.of(path)));
         }
         Choice choice = switch (goal.follow()) {
             case LATEST -> first(all(), "the newest that can be reached from a backup, as asked");
             case CURRENT -> ownTimeline();
-            case TARGET -> ofTarget();
+            case TARGET, CHOSEN -> ofTarget();
         };
         model.requireHistories(choice.path());
         return choice;

@@ -132,7 +132,7 @@ final class SameCommand {
             return List.of("--timeline", Long.toString(request.goal().timeline().number()));
         }
         return switch (request.goal().follow()) {
-            case TARGET -> List.of();
+            case TARGET, CHOSEN -> List.of();
             case LATEST -> List.of("--timeline", "latest");
             case CURRENT -> List.of("--timeline", "current");
         };

@@ -42,7 +42,7 @@ public record RecoveryGoal(
             List.of());
 
     /**
-     * How the timeline is found if the user names none. The last two have the same meaning as in PostgreSQL's {@code
+     * How the timeline is found if the user names none. {@link #LATEST} and {@link #CURRENT} have the same meaning as in PostgreSQL's {@code
      * recovery_target_timeline}.
      */
     public enum Follow {
@@ -51,7 +51,9 @@ public record RecoveryGoal(
         /** The newest timeline. */
         LATEST,
         /** The timeline on which the backup was made. */
-        CURRENT
+        CURRENT,
+        /** Tidemark has chosen the timeline already, as for {@code --before}. */
+        CHOSEN
     }
 
     /** Whether the transaction or record at the target is still replayed. */
@@ -82,8 +84,10 @@ public record RecoveryGoal(
         return new RecoveryGoal(target, other, timeline, follow, atLeast, backup, system, branches, databases);
     }
 
+    /** Returns the goal on a timeline that Tidemark has found, unless it is the one that the user has named. */
     public RecoveryGoal withTimeline(TimelineId other) {
-        return new RecoveryGoal(target, inclusion, other, follow, atLeast, backup, system, branches, databases);
+        Follow how = other.equals(timeline) || follow != Follow.TARGET ? follow : Follow.CHOSEN;
+        return new RecoveryGoal(target, inclusion, other, how, atLeast, backup, system, branches, databases);
     }
 
     public RecoveryGoal withFollow(Follow other) {

@@ -17,7 +17,9 @@ public record RestoreRequest(RecoveryGoal goal, Destination destination) {
     /** Returns the same request for a standby. It belongs to its cluster, and follows the newest timeline unless another one is named. */
     public RestoreRequest asStandby(Standby following) {
         return new RestoreRequest(
-                goal.follow() == RecoveryGoal.Follow.TARGET ? goal.withFollow(RecoveryGoal.Follow.LATEST) : goal,
+                goal.follow() == RecoveryGoal.Follow.TARGET && goal.timeline() == null
+                        ? goal.withFollow(RecoveryGoal.Follow.LATEST)
+                        : goal,
                 destination.asStandby(following));
     }
 
