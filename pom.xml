@@ -42,6 +42,7 @@
     <grpc-context.version>1.70.0</grpc-context.version>
     <j2objc.version>3.1</j2objc.version>
     <guava.version>33.6.0-jre</guava.version>
+    <sshd.version>2.20.1</sshd.version>
     <netty.version>4.2.18.Final</netty.version>
     <reactor.version>2025.0.8</reactor.version>
     <junit.version>6.1.3</junit.version>
@@ -443,6 +444,18 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.sshd</groupId>
+        <artifactId>sshd-core</artifactId>
+        <version>${sshd.version}</version>
+        <exclusions>
+          <!-- a bridge for Commons Logging, which nothing here uses -->
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>jcl-over-slf4j</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.ongres.scram</groupId>

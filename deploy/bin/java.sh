@@ -65,7 +65,7 @@ for jar in "$lib"/*.jar; do class_path=$class_path:$jar; done
 # or forbid programs.
 natives=$lib/$(uname -m)
 [ -d "$natives" ] || natives=$lib
-# The jars for Azure and Google Cloud are not on the class path. The program loads them if a repository is there.
+# The jars for Azure, Google Cloud, SFTP and shares are not on the class path. The program loads them if a repository needs them.
 cloud=$lib/cloud
 [ -d "$cloud" ] || cloud=$natives
 refuse_what_others_can_change "$lib" "$lib"/* "$natives"/* "$cloud"/*

@@ -11,8 +11,8 @@
   <name>Tidemark: the program</name>
   <properties>
     <unit.forks>2</unit.forks>
-    <!-- The beginnings of the groups whose jars only the stores in Azure and Google Cloud need. -->
-    <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus</cloud.groups>
+    <!-- The beginnings of the groups whose jars only some stores need: Azure, Google Cloud, SFTP, and shares without hard links. -->
+    <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus,org.apache.sshd,net.java.dev.jna</cloud.groups>
     <!-- The installed product: lib/ has the jars, and share/man the manual pages. The launcher looks for it here. -->
     <product>${project.parent.basedir}/target/tidemark</product>
   </properties>
@@ -187,7 +187,7 @@
               <outputDirectory>${product}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- These are not on the launcher's class path, so that only repositories in Azure or Google Cloud pay for them. -->
+          <!-- These are not on the launcher's class path, so that only the repositories that need them pay for them. -->
           <execution>
             <id>cloud-libraries</id>
             <phase>package</phase>
@@ -243,6 +243,24 @@
                   <artifactId>netty-transport-native-epoll</artifactId>
                   <classifier>linux-aarch_64</classifier>
                   <includes>META-INF/native/*.so</includes>
+                  <outputDirectory>${product}/lib/aarch64</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.java.dev.jna</groupId>
+                  <artifactId>jna</artifactId>
+                  <includes>com/sun/jna/linux-x86-64/*.so</includes>
+                  <outputDirectory>${product}/lib/x86_64</outputDirectory>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>net.java.dev.jna</groupId>
+                  <artifactId>jna</artifactId>
+                  <includes>com/sun/jna/linux-aarch64/*.so</includes>
                   <outputDirectory>${product}/lib/aarch64</outputDirectory>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>

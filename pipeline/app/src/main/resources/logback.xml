@@ -12,6 +12,8 @@
   <logger name="io.netty.util.concurrent.DefaultPromise.rejectedExecution" level="OFF"/>
   <!-- Azure's SDK logs each error before it passes it on, also that an object is absent. -->
   <logger name="com.azure" level="OFF"/>
+  <!-- MINA SSHD logs each lost connection, which the store reports itself. -->
+  <logger name="org.apache.sshd" level="OFF"/>
   <!-- On a host without a network card, Netty warns that it takes random bytes for the names of its channels. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="OFF"/>
   <root level="WARN">

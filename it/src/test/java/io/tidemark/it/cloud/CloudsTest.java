@@ -212,10 +212,12 @@ final class CloudsTest {
             assertThat(init.exit()).isZero();
             assertThat(init.output().lines().filter(line -> line.matches(".*\\.(LocalDirectoryStore|S3Store) .*")))
                     .hasSize(2);
-            assertThat(init.output()
-                            .lines()
-                            .filter(line ->
-                                    line.matches(".*(sinks\\.(cloud|azure|google)|lib/cloud|java\\.net\\.http).*")))
+            assertThat(
+                            init.output()
+                                    .lines()
+                                    .filter(
+                                            line -> line.matches(
+                                                    ".*(sinks\\.(cloud|azure|google|sftp|ssh|libc|StoreLibraries)|SftpServers|lib/cloud|java\\.net\\.http).*")))
                     .isEmpty();
         }
     }

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.sinks.testing.sftp.OpenSsh;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -723,6 +724,26 @@ public final class Cluster implements AutoCloseable {
         } catch (IOException ended) {
             return false;
         }
+    }
+
+    /** Lets Tidemark reach the directory of a repository through a new SFTP server, which the caller closes. */
+    public OpenSsh overSftp(String repository) throws IOException {
+        OpenSsh server = new OpenSsh(environment.scratch().readable(name + "/sshd"));
+        inPlace(
+                repository,
+                "sftp: { host: 127.0.0.1, port: %d, user: %s, path: %s, key: \"file:%s\", fingerprint: \"%s\" }"
+                        .formatted(
+                                server.port(),
+                                user(),
+                                repository(repository),
+                                newFile("ssh.key", Files.readAllBytes(server.key())),
+                                server.fingerprint("host")));
+        return server;
+    }
+
+    /** Returns the name of the servers' account. */
+    public String user() throws IOException {
+        return Files.getOwner(directory.resolve("log")).getName();
     }
 
     /** Puts a repository into a place that is written in YAML, such as {@code gcs: { ... }}. */

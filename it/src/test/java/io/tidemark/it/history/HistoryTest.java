@@ -26,7 +26,7 @@ final class HistoryTest {
     }
 
     static LongStream seeds() {
-        // Seeds 2 and 3 upgrade, weeks pass in seed 2, and seed 6 takes backups from WAL summaries.
+        // Seed 1 uses SFTP, seeds 2 and 3 upgrade, weeks pass in seed 2, and seed 6 takes backups from WAL summaries.
         String fixed = Effort.atLeast(2) ? "1-" + Effort.scaled(4, 200) : "1-3,6";
         return AskedSeeds.or(fixed);
     }
@@ -34,8 +34,9 @@ final class HistoryTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void everyRestore_hasExactlyTheRowsOfItsTarget(long seed) throws Exception {
-        Layout layout = Layout.drawn(Histories.random(seed));
-        // This choice draws nothing, so that it does not change the steps of a seed.
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        // These choices draw nothing, so that they do not change the steps of a seed.
+        Layout layout = seed % 6 == 1 ? drawn.overSftp() : drawn;
         histories.run(
                 seed,
                 seed % 3 == 0 ? layout.withSummaries() : layout.beginningWith(14 + (int) (seed % 3)),

@@ -14,6 +14,7 @@ import java.util.Random;
  * @param encrypted whether pg_tde encrypts tables and WAL
  * @param summaries whether backups read only what the WAL summaries name
  * @param major the version of PostgreSQL before the first upgrade
+ * @param sftp whether the first repository is reached through an SFTP server
  */
 record Layout(
         Wal wal,
@@ -25,7 +26,8 @@ record Layout(
         int processors,
         boolean encrypted,
         boolean summaries,
-        int major) {
+        int major,
+        boolean sftp) {
     /** A layout whose backups compare pages. */
     Layout(
             Wal wal,
@@ -36,13 +38,34 @@ record Layout(
             boolean daemon,
             int processors,
             boolean encrypted) {
-        this(wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, false, 17);
+        this(
+                wal,
+                tablespace,
+                linkedConfiguration,
+                repositories,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                false,
+                17,
+                false);
     }
 
     /** Returns the same layout with {@code backup.changes: summaries}. */
     Layout withSummaries() {
         return new Layout(
-                wal, tablespace, linkedConfiguration, repositories, bucket, daemon, processors, encrypted, true, major);
+                wal,
+                tablespace,
+                linkedConfiguration,
+                repositories,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                true,
+                major,
+                sftp);
     }
 
     /** Returns the same layout on another version, unless it needs pg_tde. */
@@ -57,7 +80,24 @@ record Layout(
                 processors,
                 encrypted,
                 summaries,
-                encrypted ? major : version);
+                encrypted ? major : version,
+                sftp);
+    }
+
+    /** Returns the same layout with the first repository on an SFTP server. */
+    Layout overSftp() {
+        return new Layout(
+                wal,
+                tablespace,
+                linkedConfiguration,
+                repositories,
+                bucket,
+                daemon,
+                processors,
+                encrypted,
+                summaries,
+                major,
+                true);
     }
 
     /** Where {@code pg_wal} is. */

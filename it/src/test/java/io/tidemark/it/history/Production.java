@@ -12,6 +12,7 @@ import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.sinks.testing.sftp.OpenSsh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -46,6 +47,7 @@ final class Production implements AutoCloseable {
     private final Cluster cluster;
     private final TestClock clock;
     private final @Nullable KmsServer kms;
+    private final @Nullable OpenSsh ssh;
     private PostgresServer server;
     private @Nullable Path mounted;
     private @Nullable Path movingFile;
@@ -63,6 +65,7 @@ final class Production implements AutoCloseable {
         if (layout.encrypted()) {
             cluster.withPgTde().withOtherPrincipalKey();
         }
+        ssh = layout.sftp() ? cluster.overSftp("first") : null;
         if (layout.bucket()) {
             cluster.inBucket("second", buckets.s3proxy().http());
         }
@@ -355,6 +358,9 @@ final class Production implements AutoCloseable {
         outage(null);
         unmount();
         cluster.close();
+        if (ssh != null) {
+            ssh.close();
+        }
         if (kms != null) {
             kms.close();
         }

@@ -38,10 +38,11 @@ final class Weeks {
 
     private Weeks() {}
 
-    /** The servers for buckets and keys run on the real clock, and would refuse requests from the future. */
+    /** The servers for buckets, SFTP and keys run on the real clock. They would refuse requests from the future, or give old dates. */
     static boolean mayPass(History history) {
         return history.isHealthy()
                 && !history.layout().bucket()
+                && !history.layout().sftp()
                 && !history.layout().keyServer();
     }
 

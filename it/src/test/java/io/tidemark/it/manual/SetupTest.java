@@ -11,6 +11,7 @@ import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import io.tidemark.sinks.testing.sftp.OpenSsh;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,6 +111,44 @@ final class SetupTest {
                 sheet.replace("=ID", "=" + minio.owner().accessKey())
                         .replace("=SECRET", "=" + minio.owner().secretKey()),
                 safe.resolve("recovery.key"));
+    }
+
+    @Test
+    void sftpServer_getsItsFirstBackup_withTheKeyAndTheKnownHostsOfTheUser() throws Exception {
+        try (OpenSsh sftp = new OpenSsh(environment.scratch().readable(environment.nextName()))) {
+            Path backups = cluster.newDirectory("backups").resolve("tidemark");
+            String url = "sftp://" + cluster.user() + "@127.0.0.1:" + sftp.port() + backups;
+            credentials = Map.of("HOME", cluster.newDirectory("home").toString());
+            cluster.newDirectory("home/.ssh");
+            start();
+
+            assertRefused(setup("--repository", url, "--yes"), 2, "ssh-keygen -t ed25519");
+            Path key = cluster.newFile("home/.ssh/id_ed25519", Files.readAllBytes(sftp.key()));
+            Path knownHosts = cluster.newFile("home/.ssh/known_hosts", new byte[0]);
+            Programs.Outcome unknown = setup("--repository", url, "--yes", "--recovery-key", safe.toString());
+            assertThat(unknown.exit()).as(unknown.said()).isEqualTo(6);
+            assertThat(unknown.said()).contains("the host's key is not in", sftp.fingerprint("host"));
+            Files.write(knownHosts, Files.readAllBytes(sftp.knownHosts()));
+            sftp.configure("ForceCommand internal-sftp -P hardlink");
+            Programs.Outcome withoutLinks = setup("--repository", url, "--yes");
+            assertThat(withoutLinks.exit()).as(withoutLinks.said()).isEqualTo(6);
+            assertThat(withoutLinks.said()).contains("does not offer hardlink@openssh.com");
+            assertThat(backups).doesNotExist();
+            sftp.configure();
+
+            String sheet = setUpInTwoRuns("--repository", url);
+
+            assertThat(tidemark("check", "--verbose").said())
+                    .contains("put, conditional put, get, list and delete in " + url + "/main")
+                    .doesNotContain("lifecycle rule");
+            Path away = Files.move(backups, backups.resolveSibling("unmounted"));
+            Programs.Outcome again = tidemark("init");
+            Files.move(away, backups);
+            assertThat(again.exit()).as(again.said()).isEqualTo(8);
+            restoreBy(
+                    sheet.replace("/PATH/ssh.key", key.toString()).replace("/PATH/known_hosts", knownHosts.toString()),
+                    safe.resolve("recovery.key"));
+        }
     }
 
     /** As with Debian's packages, the server's user connects through the socket without a password. */

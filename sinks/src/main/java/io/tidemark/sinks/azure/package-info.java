@@ -1,7 +1,7 @@
 /**
  * Speaks to Azure Blob Storage through Microsoft's asynchronous SDK. Start with {@link io.tidemark.sinks.azure.AzureBlobs}.
  * Flow: AzureBlobs, AzureUpload -> the SDK -> AzureTransport, which lets AzureLogin sign -> Http; errors -> AzureFailure.
- * No other package may name these classes: CloudLibraries loads them.
+ * No other package may name these classes: StoreLibraries loads them.
  */
 @NullMarked
 package io.tidemark.sinks.azure;

@@ -196,6 +196,11 @@ public final class CommandContext {
         return engine.files();
     }
 
+    /** Returns whether {@code init} has made a repository. Unlike the store, this takes a missing directory for a no. May block. */
+    public Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository) {
+        return configured.hasMarker(cluster, repository, store(cluster, repository));
+    }
+
     /** See {@link Stores#store}. */
     public ObjectStore store(ClusterSettings cluster, RepositorySettings repository) {
         return stores.store(cluster, repository);

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
@@ -15,6 +16,7 @@ import io.tidemark.sinks.decorator.Meter;
 import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import io.tidemark.sinks.upload.PartMemory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,7 @@ final class ConfiguredStores implements Stores {
     private @Nullable StoreFlow flow;
     private @Nullable Buckets buckets;
     private @Nullable Clouds clouds;
+    private @Nullable SftpServers sftpServers;
     private volatile @Nullable Instant asOf;
 
     ConfiguredStores(
@@ -63,6 +66,9 @@ final class ConfiguredStores implements Stores {
                     LocalDirectoryStore.open(
                             place.directory().resolve(cluster.name()), engine.files(), engine.random()));
         }
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            return flowing(cluster, repository, sftpServers().connection(sftp).store(cluster.name()));
+        }
         if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
             return flowing(cluster, repository, clouds().connection(cloud).store(cluster.name()));
         }
@@ -85,6 +91,10 @@ final class ConfiguredStores implements Stores {
                             engine.random())
                     .map(store -> flowing(cluster, repository, store));
         }
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            ObjectStore store = store(cluster, repository);
+            return sftpServers().tried(sftp, cluster.name(), store).thenReturn(store);
+        }
         if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
             // The trial runs with retries, because Google allows one write a second to a name.
             ObjectStore store = store(cluster, repository);
@@ -95,6 +105,21 @@ final class ConfiguredStores implements Stores {
         return why == null
                 ? buckets().tried(bucket, cluster.name()).map(store -> flowing(cluster, repository, store))
                 : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
+    }
+
+    /** See {@link CommandContext#hasMarker}. */
+    Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
+        Mono<Boolean> marker = store.stat(ObjectNames.MARKER).hasElement();
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            return sftpServers()
+                    .connection(sftp)
+                    .exists(cluster.name())
+                    .flatMap(exists -> exists ? marker : Mono.just(false));
+        }
+        return repository.place() instanceof RepositoryPlace.Directory place
+                        && Files.notExists(place.directory().resolve(cluster.name()))
+                ? Mono.just(false)
+                : marker;
     }
 
     /** See {@link CommandContext#readAsOf}. */
@@ -128,6 +153,13 @@ final class ConfiguredStores implements Stores {
             clouds = new Clouds(engine, RetryPolicy.within(PART_DEADLINE), partBytes());
         }
         return clouds;
+    }
+
+    private synchronized SftpServers sftpServers() {
+        if (sftpServers == null) {
+            sftpServers = new SftpServers(engine);
+        }
+        return sftpServers;
     }
 
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
@@ -182,8 +214,13 @@ final class ConfiguredStores implements Stores {
     /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */
     void close() {
         Buckets opened;
+        SftpServers connected;
         synchronized (this) {
             opened = buckets;
+            connected = sftpServers;
+        }
+        if (connected != null) {
+            connected.close();
         }
         if (opened != null) {
             opened.close();

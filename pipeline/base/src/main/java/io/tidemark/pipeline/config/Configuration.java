@@ -91,7 +91,7 @@ public record Configuration(
     public List<RepositoryPlace> buckets() {
         return repositories.values().stream()
                 .map(RepositorySettings::place)
-                .filter(place -> !(place instanceof RepositoryPlace.Directory))
+                .filter(place -> place instanceof RepositoryPlace.Bucket || place instanceof RepositoryPlace.Cloud)
                 .toList();
     }
 

@@ -10,6 +10,9 @@ import java.nio.file.Path;
  * base64. Names that people choose do not look so.
  */
 public final class KeyLikeText {
+    /** The form of the fingerprint of a public key of SSH. It looks like a key, but is no secret. */
+    public static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
+
     private static final String HIDDEN = "…";
     /** A key of 16 bytes in hex. */
     private static final int LEAST_HEX = 32;
@@ -62,7 +65,7 @@ public final class KeyLikeText {
         try {
             return value.startsWith("/", start)
                     ? value.substring(0, start) + shown(Path.of(value.substring(start)))
-                    : isHex(value) ? value : hidden(value);
+                    : isHex(value) || value.startsWith("SHA256:") && value.matches(FINGERPRINT) ? value : hidden(value);
         } catch (InvalidPathException noPath) {
             return hidden(value);
         }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.config;
 
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.s3.S3Settings;
+import io.tidemark.sinks.sftp.SftpSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,22 @@ public sealed interface RepositoryPlace {
             return "in " + settings.vendor().service()
                     + ", Tidemark neither locks objects nor reads earlier versions (--repository-as-of): switch on"
                     + " the service's soft delete, so that deleted objects can be brought back";
+        }
+    }
+
+    /**
+     * A directory on an SFTP server.
+     *
+     * @param key where the private key for the login is
+     * @param passphrase null if the key has none
+     */
+    record Sftp(
+            SftpSettings settings,
+            SecretReference key,
+            @Nullable SecretReference passphrase) implements RepositoryPlace {
+        @Override
+        public String of(String cluster) {
+            return settings.server() + settings.path() + "/" + cluster;
         }
     }
 

@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
 public final class RecoverySheet {
     /** The settings that say where a repository is, and how its store is spoken to. */
     private static final Pattern PLACE = Pattern.compile(
-            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id)");
+            ".*\\.(directory|bucket|container|account|prefix|region|endpoint|addressing|trust|requester-pays|identity|client-id"
+                    + "|sftp\\.(host|port|user|path|fingerprint))");
 
     /** The settings that name the credentials for Azure or Google Cloud. No variable can stand in for them. */
     private static final Pattern CREDENTIALS = Pattern.compile(".*\\.(azure\\.key|azure\\.sas|gcs\\.credentials)");
@@ -96,6 +97,14 @@ public final class RecoverySheet {
         }
         lines.addAll(command(settings, ciphers(configuration)));
         lines.add("If the key has a passphrase, add --set keys.recovery-passphrase=file:/PATH/passphrase");
+        if (place instanceof RepositoryPlace.Sftp sftp) {
+            lines.add("/PATH/ssh.key is any private key without a passphrase that may log in at "
+                    + sftp.settings().server() + ".");
+            if (sftp.settings().knownHosts() != null) {
+                lines.add("/PATH/known_hosts must have that server's key; ssh adds it at the first login.");
+            }
+        }
+
         lines.add("");
         lines.add(
                 "If pg_tde encrypts the cluster, that command needs pg_tde's key server or key ring. If these are lost,");
@@ -191,6 +200,10 @@ public final class RecoverySheet {
                         settings.add(line.key() + "=" + line.value());
                     } else if (CREDENTIALS.matcher(line.key()).matches()) {
                         settings.add(line.key() + "=file:/PATH/credentials");
+                    } else if (line.key().endsWith(".sftp.key")) {
+                        settings.add(line.key() + "=file:/PATH/ssh.key");
+                    } else if (line.key().endsWith(".sftp.known-hosts")) {
+                        settings.add(line.key() + "=/PATH/known_hosts");
                     }
                 });
         return settings;

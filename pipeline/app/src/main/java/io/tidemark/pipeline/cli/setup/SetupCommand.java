@@ -46,7 +46,8 @@ public final class SetupCommand implements Verb {
             names = "--repository",
             paramLabel = "DIR-or-URL",
             description =
-                    "Where the backups go: a directory, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azure://CONTAINER/PREFIX.")
+                    "Where the backups go: a directory, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or"
+                            + " sftp://USER@HOST/PATH.")
     @Nullable
     String repository;
 

@@ -3,12 +3,10 @@ package io.tidemark.pipeline.cli.setup;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitCleanUp;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
-import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
@@ -153,11 +151,7 @@ final class SetupSteps {
     }
 
     boolean hasRepository() {
-        return repositories().stream()
-                .allMatch(one -> !(one.place() instanceof RepositoryPlace.Directory place
-                                && Files.notExists(place.directory().resolve(cluster.name())))
-                        && awaitOptional(context.store(cluster, one).stat(ObjectNames.MARKER))
-                                .isPresent());
+        return repositories().stream().allMatch(one -> await(context.hasMarker(cluster, one)));
     }
 
     /** @param installation null if the configuration exists */

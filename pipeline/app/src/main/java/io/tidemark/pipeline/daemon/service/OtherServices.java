@@ -119,6 +119,7 @@ public final class OtherServices implements Disposable {
             };
         }
         return place instanceof RepositoryPlace.Directory
+                || place instanceof RepositoryPlace.Sftp
                 || (place instanceof RepositoryPlace.Bucket bucket
                         && bucket.identity() instanceof RepositoryPlace.BucketIdentity.KeyPair
                         && bucket.s3().region() != null);

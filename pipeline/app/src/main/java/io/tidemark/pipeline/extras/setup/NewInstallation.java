@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -77,6 +78,9 @@ public final class NewInstallation {
         repository.settings().forEach((name, value) -> set("repository." + repository.name() + "." + name, value));
         if (repository.name().equals("s3")) {
             takeCredentials(environment);
+        }
+        if (repository.name().equals("sftp")) {
+            takeSshFiles(environment);
         }
         // A new repository has no hosts with an older Tidemark.
         set("backup.format", "2");
@@ -138,6 +142,27 @@ public final class NewInstallation {
             credentials.put(file.resolveSibling("s3." + setting), String.valueOf(environment.get(variable)));
             set("repository.s3.s3." + setting, "file:" + file.resolveSibling("s3." + setting));
         });
+    }
+
+    /** Proposes the files that {@code ssh} would use for this user, unless {@code --set} has named others. */
+    private void takeSshFiles(Map<String, String> environment) {
+        String own = "repository.sftp.sftp.";
+        Path ssh = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".ssh")
+                .toAbsolutePath();
+        if (!draft.has(own + "key")) {
+            Path key = Stream.of("id_ed25519", "id_ecdsa", "id_rsa")
+                    .map(ssh::resolve)
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElseThrow(() -> new UsageError(
+                            "setup needs a key to log in at the SFTP server, and " + ssh + " has none",
+                            "make one with `ssh-keygen -t ed25519`, and install it with `ssh-copy-id`; or name one with --set "
+                                    + own + "key=file:/PATH"));
+            set(own + "key", "file:" + key);
+        }
+        if (!draft.has(own + "fingerprint")) {
+            set(own + "known-hosts", ssh.resolve("known_hosts").toString());
+        }
     }
 
     public Path repositoryKey() {

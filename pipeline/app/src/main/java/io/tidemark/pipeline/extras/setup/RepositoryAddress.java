@@ -7,12 +7,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The place of a repository as a person types it: a directory, or the URL of a bucket.
+ * The place of a repository as a person types it: a directory, or the URL of a bucket or an SFTP server.
  *
  * @param settings by their names below {@code repository.<name>}
  */
@@ -21,6 +22,9 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
 
     /** Relative paths that were meant as something else: a mistyped URL, another host, or a home directory that no shell has expanded. */
     private static final Pattern MISTYPED = Pattern.compile("~|[^/]*:|[^/.]+//");
+
+    /** The groups are the user, the host in brackets, the host without them, and the port. */
+    private static final Pattern LOGIN = Pattern.compile("([^:]+)@(?:\\[([^\\]]+)]|([^:@\\[\\]]+))(?::([0-9]+))?");
 
     public RepositoryAddress {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
@@ -44,6 +48,7 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
             case "s3" -> bucket("s3", "bucket", url.group(2), prefix);
             case "gs" -> bucket("gcs", "bucket", url.group(2), prefix);
             case "azure" -> bucket("azure", "container", url.group(2), prefix);
+            case "sftp" -> sftp(url.group(2), url.group(3));
             default -> throw unknown();
         };
     }
@@ -52,7 +57,25 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
     private static UsageError unknown() {
         return new UsageError(
                 "--repository is neither a directory nor the URL of a bucket",
-                "write /backup/tidemark, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azure://CONTAINER/PREFIX; --endpoint names a store of your own");
+                "write /backup/tidemark, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or sftp://USER@HOST/PATH;"
+                        + " --endpoint names a store of your own");
+    }
+
+    private static RepositoryAddress sftp(String server, String path) {
+        Matcher login = LOGIN.matcher(server);
+        if (!login.matches() || path.isEmpty() || path.startsWith("~")) {
+            throw new UsageError(
+                    "--repository: expected sftp://USER@HOST/PATH or sftp://USER@HOST:PORT/PATH",
+                    "the path begins at the top of the server's file system, and there is no password: Tidemark logs in with a key");
+        }
+        Map<String, String> settings = new TreeMap<>(Map.of(
+                "sftp.user", login.group(1),
+                "sftp.host", Objects.requireNonNullElse(login.group(2), login.group(3)),
+                "sftp.path", "/" + path));
+        if (login.group(4) != null) {
+            settings.put("sftp.port", login.group(4));
+        }
+        return new RepositoryAddress("sftp", settings);
     }
 
     private static RepositoryAddress bucket(String kind, String word, String bucket, String prefix) {
@@ -67,6 +90,9 @@ public record RepositoryAddress(String name, Map<String, String> settings) {
     public RepositoryAddress with(String setting, String value) {
         if (settings.containsKey("directory")) {
             throw new UsageError("--" + setting + " is for a bucket, and --repository names a directory");
+        }
+        if (name.equals("sftp")) {
+            throw new UsageError("--" + setting + " is for a bucket, and --repository names an SFTP server");
         }
         Map<String, String> more = new TreeMap<>(settings);
         more.put(name + "." + setting, value);

@@ -208,7 +208,7 @@ public final class BucketSettings {
             SINGLE_WRITER,
             PART_SIZE);
 
-    /** The settings of all kinds of bucket. */
+    /** The settings of all kinds of repository that are reached over a network. */
     public static final List<Setting<?>> ALL = all();
 
     /** The error for {@link #CHECKSUM} {@code none} together with {@link #LOCK_RETENTION}. */
@@ -226,6 +226,7 @@ public final class BucketSettings {
     private static List<Setting<?>> all() {
         List<Setting<?>> all = new ArrayList<>(OF_S3);
         all.addAll(AzureAndGoogleSettings.ALL);
+        all.addAll(SftpServerSettings.ALL);
         return List.copyOf(all);
     }
 

@@ -24,6 +24,7 @@ public final class ConfigurationReference {
 
     private static final String AZURE = "repository.*.azure.";
     private static final String GOOGLE = "repository.*.gcs.";
+    private static final String SFTP = "repository.*.sftp.";
     /** The settings of key providers that are servers. */
     private static final String VAULT = "keys.provider.*.vault.";
 
@@ -115,7 +116,9 @@ public final class ConfigurationReference {
             case "repository" ->
                 pattern.startsWith(BUCKET)
                         ? "paris"
-                        : pattern.startsWith(AZURE) ? "dublin" : pattern.startsWith(GOOGLE) ? "zurich" : "local";
+                        : pattern.startsWith(AZURE)
+                                ? "dublin"
+                                : pattern.startsWith(GOOGLE) ? "zurich" : pattern.startsWith(SFTP) ? "cellar" : "local";
             default -> pattern.startsWith(VAULT) ? "vault" : pattern.startsWith(KMIP) ? "kms" : "box";
         };
     }
@@ -157,7 +160,11 @@ public final class ConfigurationReference {
             } else {
                 comment(text, key.size() - 1, setting.documentation());
                 indent(text, key.size() - 1, isOptional(setting))
-                        .append(AzureAndGoogleSettings.ALTERNATIVES.contains(setting) ? " or " : "")
+                        .append(
+                                AzureAndGoogleSettings.ALTERNATIVES.contains(setting)
+                                                || setting == SftpServerSettings.FINGERPRINT
+                                        ? " or "
+                                        : "")
                         .append(key.get(key.size() - 1))
                         .append(": ")
                         .append(isList(setting) ? "[ " + setting.example() + " ]" : setting.example())

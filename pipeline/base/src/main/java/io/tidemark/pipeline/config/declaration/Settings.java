@@ -111,7 +111,8 @@ public final class Settings {
             new SettingType.AbsolutePath(),
             null,
             Disclosure.OPEN,
-            "A local directory as the repository. Its file system must have hard links; `init` creates the cluster's own"
+            "A local directory as the repository. Its file system must have hard links, or a rename that replaces nothing;"
+                    + " `init` creates the cluster's own"
                     + " directory in it.",
             "/var/lib/tidemark");
 

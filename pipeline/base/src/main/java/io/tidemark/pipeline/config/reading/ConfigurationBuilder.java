@@ -202,7 +202,7 @@ final class ConfigurationBuilder {
         RetentionRules retention = retentionOfRepository(name);
         String group = "repository." + name;
         List<String> kinds = new ArrayList<>();
-        for (String kind : List.of("s3", "azure", "gcs")) {
+        for (String kind : List.of("s3", "azure", "gcs", "sftp")) {
             if (values.keys().stream().anyMatch(key -> key.startsWith(group + "." + kind))) {
                 kinds.add(kind);
             }
@@ -224,6 +224,7 @@ final class ConfigurationBuilder {
         Optional<RepositoryPlace> found = switch (kinds.get(0)) {
             case "azure" -> new CloudValues(values, faults, name).azure();
             case "gcs" -> new CloudValues(values, faults, name).google();
+            case "sftp" -> new SftpValues(values, faults, name).place();
             default -> new BucketValues(values, faults).bucket(name);
         };
         return found.map(place -> new RepositorySettings(name, place, requirement, retention));

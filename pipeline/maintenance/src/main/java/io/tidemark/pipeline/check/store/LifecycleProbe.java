@@ -22,7 +22,7 @@ public record LifecycleProbe(CheckedRepository checked) implements Probe {
 
     @Override
     public void examine(ProbeReport report) {
-        if (!(checked.place() instanceof RepositoryPlace.Directory)) {
+        if (checked.place() instanceof RepositoryPlace.Bucket || checked.place() instanceof RepositoryPlace.Cloud) {
             checked.examine(report, this::readRules);
         }
     }

@@ -32,6 +32,13 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
     public void requirePlaces() {
         awaitDone(Mono.fromRunnable(() -> repositories().forEach(this::requirePlace))
                 .subscribeOn(context.files()));
+        for (RepositorySettings repository : repositories()) {
+            if (repository.place() instanceof RepositoryPlace.Sftp
+                    && wasUsed(repository)
+                    && !await(context.hasMarker(cluster, repository))) {
+                throw gone(repository);
+            }
+        }
     }
 
     private void requirePlace(RepositorySettings repository) {
@@ -40,13 +47,22 @@ public record InitOperation(CommandContext context, ClusterSettings cluster) {
             return;
         }
         MountPoints.ofThisHost().requireMounted(repository.name(), place.directory());
-        String location = context.store(cluster, repository).location();
-        if (context.keys().memory(context.events()).hasUsed(location)) {
-            throw new RefusedForSafety(
-                    "this host has used repository \"" + repository.name() + "\" (" + location
-                            + ") before, and no repository is there now",
-                    "is its file system mounted? if the old backups are gone for good, --new-root creates a new repository");
+        if (wasUsed(repository)) {
+            throw gone(repository);
         }
+    }
+
+    private boolean wasUsed(RepositorySettings repository) {
+        return context.keys()
+                .memory(context.events())
+                .hasUsed(context.store(cluster, repository).location());
+    }
+
+    private RefusedForSafety gone(RepositorySettings repository) {
+        return new RefusedForSafety(
+                "this host has used repository \"" + repository.name() + "\" ("
+                        + context.store(cluster, repository).location() + ") before, and no repository is there now",
+                "is its file system mounted? if the old backups are gone for good, --new-root creates a new repository");
     }
 
     /** Tells for each repository what {@link #run} would do, in a line for people. */
