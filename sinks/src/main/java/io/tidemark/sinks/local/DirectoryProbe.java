@@ -1,5 +1,6 @@
 package io.tidemark.sinks.local;
 
+import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreUnsuitable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -28,7 +29,7 @@ final class DirectoryProbe {
     }
 
     /**
-     * Checks that a hard link does not replace an existing name, and that directories can be synchronised.
+     * Checks that a hard link, or else a rename, does not replace an existing name, and that directories can be synchronised.
      *
      * @param random goes into the names of the test files
      */
@@ -39,9 +40,12 @@ final class DirectoryProbe {
             root.makeDirectory(root.temporary());
             try {
                 write(first);
-                link(second, first);
-                checkSame(first, second);
-                checkRefused(second, first);
+                if (linked(second, first)) {
+                    checkSame(first, second);
+                    checkRefused(second, first);
+                } else {
+                    checkRename(first, second);
+                }
             } finally {
                 Files.deleteIfExists(second);
                 Files.deleteIfExists(first);
@@ -80,11 +84,27 @@ final class DirectoryProbe {
         }
     }
 
-    private static void link(Path link, Path existing) {
+    /** Returns false if the file system has no hard links. */
+    private static boolean linked(Path link, Path existing) {
         try {
             Files.createLink(link, existing);
+            return true;
         } catch (IOException e) {
-            throw FileFailure.ofFeature("link", link, e);
+            StoreException failure = FileFailure.ofFeature("link", link, e);
+            if (failure.kind() != StoreException.Kind.UNSUITABLE) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
+    private static void checkRename(Path first, Path second) throws IOException {
+        if (!WithoutLinks.renameIfFree(first, second)) {
+            throw new StoreUnsuitable("rename to " + second + ": a free name is said to be taken", null);
+        }
+        write(first);
+        if (WithoutLinks.renameIfFree(first, second)) {
+            throw new StoreUnsuitable("rename to " + second + ": it has replaced an existing name", null);
         }
     }
 

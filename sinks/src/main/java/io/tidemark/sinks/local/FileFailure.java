@@ -54,7 +54,8 @@ final class FileFailure {
                     "Inappropriate ioctl for device" ->
                 new StoreUnsuitable(
                         attempt + " " + path + ": " + reason(error)
-                                + "\nHINT: a repository needs hard links and fsync of directories within one file system",
+                                + "\nHINT: a repository needs hard links or renameat2(RENAME_NOREPLACE), and fsync of directories,"
+                                + " within one file system",
                         error);
             default -> of(attempt, path, error);
         };

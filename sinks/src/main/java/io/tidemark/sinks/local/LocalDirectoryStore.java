@@ -84,8 +84,8 @@ public final class LocalDirectoryStore implements ObjectStore {
      * @param served the data directory that will be archived there, or null. If root calls this, new directories go to the
      *     owner of the data directory; if that is missing or root's own, to the owner of the directory in which they are
      *     created
-     * @return the store; fails with {@link StoreUnsuitable} if the file system has no hard links or cannot synchronise
-     *     directories, or if its mount may lose writes
+     * @return the store; fails with {@link StoreUnsuitable} if the file system can neither link nor rename without replacing,
+     *     if it cannot synchronise directories, or if its mount may lose writes
      */
     public static Mono<LocalDirectoryStore> create(
             Path path, @Nullable Path served, Scheduler files, SecureRandom random) {

@@ -129,7 +129,10 @@ final class PendingFile {
             return isSameFile(file) ? PutOutcome.CREATED : PutOutcome.PRESENT;
         } catch (IOException e) {
             StoreException failure = FileFailure.ofFeature("link", file, e);
-            throw failure;
+            if (failure.kind() != StoreException.Kind.UNSUITABLE) {
+                throw failure;
+            }
+            return WithoutLinks.renameIfFree(temporary, file) ? PutOutcome.CREATED : PutOutcome.PRESENT;
         }
     }
 
