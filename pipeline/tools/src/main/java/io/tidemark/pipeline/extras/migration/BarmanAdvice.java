@@ -37,7 +37,7 @@ final class BarmanAdvice {
             "slot_name",
             "ssh_command",
             "staging_",
-            "streaming_archiver_",
+            "streaming_archiver",
             "streaming_backup_name",
             "streaming_wals_directory",
             "wal_",
@@ -56,12 +56,6 @@ final class BarmanAdvice {
             target.remark(
                     setting,
                     "runs a script. Tidemark runs none: call the script from the cron job that runs `tidemark backup`");
-        } else if (name.equals("streaming_archiver")) {
-            if (setting.isYes()) {
-                target.remark(
-                        setting,
-                        "lets Barman fetch the WAL. Tidemark gets it from the server: set archive_mode and archive_command there");
-            }
         } else if (name.startsWith("primary_")) {
             target.remark(setting, "copies backups from another Barman: configure a second repository instead");
         } else if (name.startsWith("encryption")) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Translates the calls of {@code barman-cloud-…}, and the variables from which they take credentials. Source: Barman 3.17, barman/cloud_providers. */
 final class BarmanCloudTranslation {
@@ -92,10 +93,14 @@ final class BarmanCloudTranslation {
                         "has a second destination, and was left out: Tidemark keeps backups and WAL in the same repository");
                 continue;
             }
+            target.unmentioned().expect(call.options());
             SettingList options = new SettingList(call.options());
             Optional<ToolSetting> least = options.take("--minimum-redundancy");
             Optional<ToolSetting> policy = options.take("--retention-policy");
-            if (options.take("--dry-run").isEmpty() && policy.isPresent()) {
+            Optional<ToolSetting> dryRun = options.take("--dry-run");
+            if (dryRun.isPresent()) {
+                Stream.of(dryRun, policy, least).flatMap(Optional::stream).forEach(target::unneeded);
+            } else if (policy.isPresent()) {
                 rules.add(BarmanTranslation.retention(policy.get(), least, target));
             }
             written.addAll(options.rest());

@@ -52,10 +52,10 @@ final class BarmanTranslation {
         }
         List<ToolSetting> defaults = Objects.requireNonNullElse(translation.sections.remove(DEFAULTS), List.of());
         List<ToolSetting> global = Objects.requireNonNullElse(translation.sections.remove(GLOBAL), List.of());
-        target.chosen(translation.sections)
-                .forEach((name, own) -> translation.server(
-                        name,
-                        Stream.of(global, defaults, own).flatMap(List::stream).toList()));
+        List<ToolSetting> inherited =
+                Stream.concat(global.stream(), defaults.stream()).toList();
+        target.unmentioned().expect(inherited);
+        target.chosen(translation.sections).forEach((name, own) -> translation.server(name, inherited, own));
         if (translation.servers.isEmpty()) {
             translation.servers.add(new SettingList(global));
         }
@@ -107,32 +107,70 @@ final class BarmanTranslation {
         target.remark(
                 home,
                 "is a directory on Barman's host, but Tidemark writes from the server: mount it there as"
-                        + " repository.local.directory, or use a bucket");
+                        + " repository.local.directory, reach it by repository.local.sftp, or use a bucket");
     }
 
-    /** @param written the weakest first */
-    private void server(String section, List<ToolSetting> written) {
+    /** @param inherited the weakest first */
+    private void server(String section, List<ToolSetting> inherited, List<ToolSetting> own) {
+        List<ToolSetting> written =
+                Stream.concat(inherited.stream(), own.stream()).toList();
         Map<String, String> known = new HashMap<>();
         written.forEach(one -> known.put(one.name(), one.value()));
         SettingList settings = new SettingList(written.stream()
                 .map(one -> one.with(inserted(one.value(), known)))
                 .toList());
         Optional<ToolSetting> model = settings.take("model").filter(ToolSetting::isYes);
-        Optional<ToolSetting> inactive = settings.take("active").filter(one -> !one.isYes());
+        Optional<ToolSetting> active = settings.take("active");
+        Optional<ToolSetting> inactive = active.filter(one -> !one.isYes());
         if (model.isPresent() || inactive.isPresent()) {
             target.remark(
                     model.or(() -> inactive).get(),
                     "switches off the section [" + section + "], which was therefore left out");
             return;
         }
+        target.unmentioned().expect(own);
+        active.ifPresent(target::used);
         String cluster = target.cluster(section);
         Optional<ToolSetting> connection = settings.take("conninfo");
         Optional<ToolSetting> streaming = settings.take("streaming_conninfo");
-        connection.or(() -> streaming).ifPresent(text -> connection(cluster, text));
+        streaming.or(() -> connection).ifPresent(text -> connection(cluster, text));
+        connection
+                .filter(text -> streaming.isPresent())
+                .ifPresent(
+                        text -> target.remark(
+                                text,
+                                "was left out, because backups need a role with REPLICATION: cluster." + cluster
+                                        + ".connection comes from"
+                                        + " streaming_conninfo. Let that role connect to the database postgres too; `tidemark check` says what else it lacks"));
+        settings.take("streaming_archiver")
+                .filter(ToolSetting::isYes)
+                .ifPresent(on -> streaming(cluster, on, settings));
         target.history().add(cluster, REPOSITORY, retention(settings));
         settings.take("last_backup_maximum_age")
                 .ifPresent(age -> target.set("cluster." + cluster + ".backup.max-age", age, time(AGE, age.value())));
         servers.add(settings);
+    }
+
+    /** Both tools stream for a while, and a slot has only one reader. So Tidemark gets a slot of its own. */
+    private void streaming(String cluster, ToolSetting on, SettingList settings) {
+        String receive = "cluster." + cluster + ".receive.";
+        target.set(receive + "in-daemon", on, "true");
+        target.remark(
+                on,
+                "became " + receive
+                        + "in-daemon: run `tidemark daemon` as a service, or WAL is not streamed. Tidemark also needs"
+                        + " archive_mode and archive_command on the server");
+        settings.take("slot_name")
+                .ifPresent(slot -> target.remark(
+                        slot,
+                        "stays Barman's slot; Tidemark creates its own (" + receive
+                                + "slot). When Barman stops, remove its slot with"
+                                + " pg_drop_replication_slot, or the server keeps WAL until the disk is full"));
+        settings.take("streaming_archiver_name")
+                .ifPresent(name -> target.remark(
+                        name,
+                        "is Barman's name in synchronous_standby_names: if it is listed there, list tidemark in its place, and set "
+                                + receive + "synchronous"));
     }
 
     /** Replaces references such as {@code %(barman_home)s}, as Python does, but only one level deep. */

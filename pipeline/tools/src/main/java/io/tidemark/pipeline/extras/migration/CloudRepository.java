@@ -29,11 +29,10 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     void azureOfPgBackRest(ToolSetting type, String path) {
         Optional<ToolSetting> account = take("azure-account");
         Optional<ToolSetting> key = take("azure-key");
-        Optional<ToolSetting> how = take("azure-key-type");
-        Optional<ToolSetting> endpoint =
-                take("azure-endpoint").filter(one -> !one.value().equals(PUBLIC_AZURE));
+        Optional<ToolSetting> how = used(take("azure-key-type"));
+        Optional<ToolSetting> endpoint = unlessDefault(take("azure-endpoint"), PUBLIC_AZURE);
         Optional<ToolSetting> host = settings.takeFirst(name + "-storage-host", name + "-azure-host");
-        boolean inPath = take("azure-uri-style")
+        boolean inPath = used(take("azure-uri-style"))
                 .map(style -> style.value().equals("path"))
                 .orElse(host.isPresent());
         place("azure", "container", type, take("azure-container"), path);
@@ -59,10 +58,9 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     /** @param type the setting that says "gcs" */
     void googleOfPgBackRest(ToolSetting type, String path) {
         Optional<ToolSetting> key = take("gcs-key");
-        Optional<ToolSetting> how = take("gcs-key-type");
+        Optional<ToolSetting> how = used(take("gcs-key-type"));
         place("gcs", "bucket", type, take("gcs-bucket"), path);
-        settings.takeFirst(name + "-storage-host", name + "-gcs-endpoint")
-                .filter(one -> !one.value().equals("storage.googleapis.com"))
+        unlessDefault(settings.takeFirst(name + "-storage-host", name + "-gcs-endpoint"), "storage.googleapis.com")
                 .ifPresent(one -> endpoint("gcs", one, ""));
         take("storage-ca-file").ifPresent(trust -> target.set(key("gcs.trust"), trust));
         take("gcs-user-project")
@@ -87,10 +85,11 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
         account(prefix, account);
         Optional<ToolSetting> cloud = settings.take("AZURE_ENVIRONMENT_NAME")
                 .map(one -> one.with(AZURE_CLOUDS.getOrDefault(one.value(), "<unknown>")));
-        settings.take("AZURE_ENDPOINT_SUFFIX")
-                .map(one -> one.with("blob." + one.value()))
-                .or(() -> cloud)
-                .filter(one -> !one.value().equals(PUBLIC_AZURE))
+        unlessDefault(
+                        settings.take("AZURE_ENDPOINT_SUFFIX")
+                                .map(one -> one.with("blob." + one.value()))
+                                .or(() -> cloud),
+                        PUBLIC_AZURE)
                 .ifPresent(one ->
                         endpoint("azure", one, account.map(ToolSetting::value).orElse("") + "."));
         Optional<ToolSetting> key = settings.takeFirst("AZURE_STORAGE_ACCESS_KEY", "AZURE_STORAGE_KEY");
@@ -123,6 +122,7 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     }
 
     private void azureCredential(ToolSetting option) {
+        target.used(option);
         if (option.value().equals("azure-cli")) {
             target.remark(
                     option,
@@ -136,7 +136,10 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     /** Barman takes a connection string first, then a signature, then a key. */
     private void azureVariables(ToolSetting url) {
         Optional<ToolSetting> secret = settings.take("AZURE_STORAGE_CONNECTION_STRING")
-                .flatMap(CloudRepository::secretIn)
+                .flatMap(one -> secretIn(one).map(found -> {
+                    target.used(one);
+                    return found;
+                }))
                 .or(() -> settings.takeFirst("AZURE_STORAGE_SAS_TOKEN", "AZURE_STORAGE_KEY"));
         secret.ifPresentOrElse(
                 one -> secret(one.name().matches("AccountKey|.*_KEY") ? "key" : "sas", one), () -> azureIdentity(url));
@@ -197,8 +200,7 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
     /** @param before what precedes the host's name */
     private void endpoint(String vendor, ToolSetting host, String before) {
         String address = host.value().replaceAll("/+$", "");
-        String port = take("storage-port")
-                .filter(one -> !address.matches(".*:[0-9]+"))
+        String port = used(take("storage-port").filter(one -> !address.matches(".*:[0-9]+")))
                 .map(one -> ":" + one.value())
                 .orElse("");
         target.set(
@@ -208,6 +210,17 @@ record CloudRepository(String name, SettingList settings, TranslationTarget targ
                         + before
                         + address.replaceFirst("^https?://", "")
                         + port);
+    }
+
+    private Optional<ToolSetting> used(Optional<ToolSetting> setting) {
+        setting.ifPresent(target::used);
+        return setting;
+    }
+
+    /** Returns nothing for the value that Tidemark has by default too. */
+    private Optional<ToolSetting> unlessDefault(Optional<ToolSetting> setting, String usual) {
+        used(setting.filter(one -> one.value().equals(usual)));
+        return setting.filter(one -> !one.value().equals(usual));
     }
 
     private void secret(String kind, ToolSetting value) {

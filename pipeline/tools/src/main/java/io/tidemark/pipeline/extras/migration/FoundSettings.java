@@ -30,7 +30,9 @@ import java.util.stream.Stream;
 final class FoundSettings {
     private static final int MOST_BYTES = 1 << 20;
     private static final Pattern VARIABLE = Pattern.compile("[A-Z][A-Z0-9_]*");
-    private static final Pattern OF_WAL_G = Pattern.compile("(WALG|WALE|AWS|S3|AZURE|GOOGLE|PG)_?[A-Z0-9_]+");
+    private static final Pattern OF_WAL_G =
+            Pattern.compile("(WALG|WALE|AWS|S3|AZURE|GOOGLE|PG)_?[A-Z0-9_]+|(GCS|OS|OSS|YC)_[A-Z0-9_]+"
+                    + "|SSH_(PORT|USERNAME|PASSWORD|PRIVATE_KEY_PATH)|TOTAL_BG_UPLOADED_LIMIT");
     private static final Pattern OF_PGBACKREST = Pattern.compile(
             "((pg|db|repo|backup|retention)[0-9]*|archive|log|process|compress|spool|start|stop)-[a-z0-9-]+");
     private static final Pattern FILE_OF_WAL_G = Pattern.compile(".*(\\.json|wal-?g[^/]*\\.ya?ml)");
@@ -196,7 +198,9 @@ final class FoundSettings {
         if (variable.name().startsWith(PGBACKREST)) {
             String option = variable.name().substring(PGBACKREST.length()).toLowerCase(Locale.ROOT);
             put(Tool.PGBACKREST, variable.named(option.replace('_', '-')));
-        } else if (OF_WAL_G.matcher(variable.name()).matches()) {
+        } else if (OF_WAL_G.matcher(variable.name()).matches()
+                || VARIABLE.matcher(variable.name()).matches()
+                        && FILE_OF_WAL_G.matcher(variable.place().file()).matches()) {
             put(Tool.WAL_G, variable);
         }
     }

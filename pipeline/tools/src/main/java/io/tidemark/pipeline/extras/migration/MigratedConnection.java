@@ -28,7 +28,11 @@ final class MigratedConnection {
                 text.add("dbname=postgres");
             }
             tls(cluster, words, target).ifPresent(text::add);
-            target.set("cluster." + cluster + ".connection", first, String.join(" ", text));
+            String key = "cluster." + cluster + ".connection";
+            boolean isFirst = !target.draft().has(key);
+            if (target.set(key, first, String.join(" ", text)) && isFirst) {
+                words.values().forEach(word -> word.ifPresent(target::used));
+            }
         }
     }
 

@@ -46,6 +46,7 @@ public record Migration(Path ownFile, @Nullable String cluster, String archivePu
                     "name files of pgBackRest, WAL-G or Barman: tidemark config import /etc/pgbackrest/pgbackrest.conf");
         }
         target.history().write(target);
+        target.unmentioned().report(target);
         keys(target);
         return new MigrationResult(heading(draft) + draft.yaml(), remarks(target), commands(target), lines);
     }

@@ -40,22 +40,28 @@ final class PgBackRestRepository {
             new CloudRepository(name, settings, target).azureOfPgBackRest(type.orElseThrow(), prefix);
         } else if (kind.equals("gcs")) {
             new CloudRepository(name, settings, target).googleOfPgBackRest(type.orElseThrow(), prefix);
+        } else if (kind.equals("sftp")) {
+            new SftpRepository(name, settings, target).ofPgBackRest(type.orElseThrow(), path.orElse(byDefault));
         } else if (type.isEmpty() || kind.equals("posix") || kind.equals("cifs")) {
             target.directory(name, path.orElse(byDefault));
         } else {
             target.remark(
                     type.get(),
-                    "is neither a directory nor in S3, Azure or Google Cloud, and Tidemark supports nothing else: configure another place in repository."
+                    "is neither a directory nor in S3, Azure, Google Cloud or on an SFTP server, and Tidemark supports nothing else: configure another place in repository."
                             + name);
             path.ifPresent(target::unneeded);
         }
-        if (List.of("s3", "azure", "gcs").contains(kind)) {
+        if (target.draft().hasGroup("repository." + name)) {
+            type.ifPresent(target::used);
+            path.ifPresent(target::used);
+        }
+        if (List.of("s3", "azure", "gcs", "sftp").contains(kind)) {
             host.ifPresent(target::unneeded);
         } else {
             host.ifPresent(one -> target.remark(
                     one,
-                    "keeps the repository on another host, where Tidemark has no server: mount that host's directory here as repository."
-                            + name + ".directory, or use a bucket"));
+                    "keeps the repository on another host, where Tidemark has no server: reach that host's directory by repository."
+                            + name + ".sftp, mount it here, or use a bucket"));
         }
     }
 
@@ -73,6 +79,7 @@ final class PgBackRestRepository {
                 .ifPresent(address -> target.endpoint(
                         name, address, port.map(ToolSetting::value).orElse("")));
         if (target.draft().has(s3("endpoint"))) {
+            port.ifPresent(target::used);
             Optional<ToolSetting> style = take("s3-uri-style");
             ToolSetting said = style.orElseGet(endpoint.or(() -> otherHost)::orElseThrow);
             boolean inPath = style.filter(one -> one.value().equals("path")).isPresent();
@@ -93,8 +100,9 @@ final class PgBackRestRepository {
     private void identity() {
         Optional<ToolSetting> id = take("s3-key");
         Optional<ToolSetting> secret = take("s3-key-secret");
-        Optional<ToolSetting> how =
-                take("s3-key-type").filter(one -> !one.value().equals("shared"));
+        Optional<ToolSetting> type = take("s3-key-type");
+        type.ifPresent(target::used);
+        Optional<ToolSetting> how = type.filter(one -> !one.value().equals("shared"));
         if (how.isEmpty()) {
             target.credentials(name, id, secret);
         } else if (how.get().value().equals("process")) {
@@ -120,10 +128,10 @@ final class PgBackRestRepository {
 
     /** By default pgBackRest counts full backups, and keeps the incremental ones that depend on them. No rule of ours does that. */
     private Optional<KeptHistory.Rule> rule(SettingList command) {
-        boolean byTime = command.take(name + "-retention-full-type")
-                .filter(type -> type.value().equals("time"))
-                .isPresent();
+        Optional<ToolSetting> type = command.take(name + "-retention-full-type");
+        boolean byTime = type.filter(one -> one.value().equals("time")).isPresent();
         return command.take(name + "-retention-full").map(full -> {
+            type.ifPresent(target::used);
             if (byTime && full.value().matches("0*[1-9][0-9]{0,6}")) {
                 int days = Integer.parseInt(full.value());
                 return new KeptHistory.Rule(new KeptHistory.Amount(days, days + "d", full), null);

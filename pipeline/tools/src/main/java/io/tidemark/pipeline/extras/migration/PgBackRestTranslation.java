@@ -54,8 +54,12 @@ final class PgBackRestTranslation {
             sections.put(named.map(ToolSetting::value).orElse("main"), List.of());
         }
         Map<String, Stanza> stanzas = new LinkedHashMap<>();
-        target.chosen(sections)
-                .forEach((name, own) -> stanzas.put(target.cluster(name), new Stanza(global, own, outside)));
+        target.unmentioned().expect(global);
+        target.chosen(sections).forEach((name, own) -> {
+            target.unmentioned().expect(own);
+            stanzas.put(target.cluster(name), new Stanza(global, own, outside));
+        });
+        target.unmentioned().expect(outside);
         new PgBackRestTranslation(written.get(0).place(), target).translate(stanzas);
     }
 
@@ -84,7 +88,9 @@ final class PgBackRestTranslation {
         stanzas.forEach((name, stanza) -> {
             SettingList settings = Objects.requireNonNull(clusters.get(name));
             SettingList expire = stanza.of("expire");
-            Optional<ToolSetting> byHand = settings.take("expire-auto").filter(one -> !one.isYes());
+            Optional<ToolSetting> expiry = settings.take("expire-auto");
+            expiry.ifPresent(target::used);
+            Optional<ToolSetting> byHand = expiry.filter(one -> !one.isYes());
             byHand.ifPresent(one -> target.remark(
                     one,
                     "leaves the expiry to you, but Tidemark expires after each backup: so no rule was set, and nothing is"
@@ -154,6 +160,7 @@ final class PgBackRestTranslation {
         Optional<ToolSetting> type = settings.take("compress-type");
         Optional<ToolSetting> level = settings.take("compress-level");
         if (type.filter(one -> one.value().equals("zst")).isPresent()) {
+            type.ifPresent(target::used);
             return level;
         }
         type.ifPresent(target::unneeded);
@@ -162,7 +169,7 @@ final class PgBackRestTranslation {
     }
 
     private void server(String name, SettingList settings) {
-        settings.take("stanza");
+        settings.take("stanza").ifPresent(target::used);
         Optional<ToolSetting> host = settings.take("pg1-host");
         host.ifPresent(
                 one -> target.remark(

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +31,8 @@ final class TranslationTarget {
     private final Set<String> commands = new LinkedHashSet<>();
     private final Set<String> directories = new LinkedHashSet<>();
     private final KeptHistory history = new KeptHistory();
+    private final Unmentioned unmentioned = new Unmentioned();
+    private final Map<String, String> values = new HashMap<>();
     private final Path ownDirectory;
     private final @Nullable String only;
 
@@ -52,6 +55,15 @@ final class TranslationTarget {
 
     KeptHistory history() {
         return history;
+    }
+
+    Unmentioned unmentioned() {
+        return unmentioned;
+    }
+
+    /** Notes that a setting has had its effect on the new configuration, although no line there names it as its origin. */
+    void used(ToolSetting written) {
+        unmentioned.mention(written);
     }
 
     /** Returns the remarks in the order of files and lines. */
@@ -87,14 +99,18 @@ final class TranslationTarget {
             remark(from, "still contains a placeholder: write its value into " + key);
             return false;
         }
-        // A URL or path is never taken for a secret: account names in URLs can look like keys.
-        boolean isPlace = value.matches("(?s)(file:|https?:/)?/.*");
+        // A URL, path or fingerprint is never taken for a secret: account names in URLs can look like keys.
+        boolean isPlace = value.matches("(?s)(file:|https?:/)?/.*") || value.matches(KeyLikeText.FINGERPRINT);
         if (!isPlace && !KeyLikeText.hidden(value).equals(value)) {
             remark(from, "looks like a secret, and was left out: if it is not, write it into " + key);
             return false;
         }
         Optional<String> expected = draft.set(key, value, from.place().brief() + " " + from.shown());
         expected.ifPresent(what -> remark(from, "is not accepted by " + key + ", which expects " + what));
+        // The draft keeps the first value of a setting.
+        if (expected.isEmpty() && value.equals(values.computeIfAbsent(key, first -> value))) {
+            used(from);
+        }
         return expected.isEmpty();
     }
 
@@ -123,6 +139,7 @@ final class TranslationTarget {
     }
 
     void remark(ToolSetting written, String advice) {
+        unmentioned.mention(written);
         remarks.computeIfAbsent(written.place().file(), file -> new LinkedHashSet<>())
                 .add(new Said(written, advice));
     }
@@ -247,7 +264,7 @@ final class TranslationTarget {
      * Returns the name for Tidemark's files beside those of another tool: {@code /var/lib/pgbackrest} becomes {@code
      * /var/lib/tidemark}, and {@code prod} becomes {@code prod-tidemark}.
      */
-    private static String beside(String path) {
+    static String beside(String path) {
         String own = TOOL.matcher(path).replaceAll("tidemark");
         return own.equals(path) ? path + "-tidemark" : own;
     }
@@ -261,6 +278,7 @@ final class TranslationTarget {
         String text = from.value().replaceAll("/+$", "");
         String address = text.contains("://") ? text : "https://" + text;
         if (address.matches("https://(s3[a-z0-9.-]*\\.)?amazonaws\\.com(\\.cn)?(:443)?")) {
+            used(from);
             return;
         }
         boolean hasPort = address.matches(".*:[0-9]+");

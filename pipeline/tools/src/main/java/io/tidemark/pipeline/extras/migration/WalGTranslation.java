@@ -47,6 +47,13 @@ final class WalGTranslation {
 
     /** Translates the variables. Does nothing if there are only variables that WAL-G shares with other programs. */
     static void translate(List<ToolSetting> written, String cluster, TranslationTarget target) {
+        // Variables of this process such as PGUSER are not there for the old tool alone.
+        target.unmentioned()
+                .expect(written.stream()
+                        .filter(one -> !one.place().equals(SettingPlace.ENVIRONMENT)
+                                || one.name().matches("WAL[GE]_.*"))
+                        .map(one -> one.named(one.name().replaceFirst("^WAL[GE]_", "")))
+                        .toList());
         if (written.stream().noneMatch(one -> one.name().matches("WAL[GE]_.*"))) {
             return;
         }
@@ -120,11 +127,15 @@ final class WalGTranslation {
             new CloudRepository("google", settings, target).google(place);
             names.add("google");
         });
-        for (String other : List.of("SSH_PREFIX", "SWIFT_PREFIX", "OSS_PREFIX")) {
+        settings.take("SSH_PREFIX").ifPresent(place -> {
+            new SftpRepository("sftp", settings, target).ofWalG(place);
+            names.add("sftp");
+        });
+        for (String other : List.of("SWIFT_PREFIX", "OSS_PREFIX")) {
             settings.take(other)
                     .ifPresent(one -> target.remark(
                             one,
-                            "is neither a directory nor in S3, Azure or Google Cloud, and Tidemark supports nothing else: configure another place under"
+                            "is neither a directory nor in S3, Azure, Google Cloud or on an SFTP server, and Tidemark supports nothing else: configure another place under"
                                     + " repository"));
         }
         return names;

@@ -152,7 +152,8 @@ final class MigrationTest {
                         Map.entry("cluster.crm.backup.max-age", "1d"),
                         Map.entry(
                                 "cluster.shop.connection",
-                                "host=db1.example.com user=barman dbname=postgres passfile=shop.pgpass"),
+                                "host=db1.example.com user=streaming_barman dbname=postgres passfile=shop.pgpass"),
+                        Map.entry("cluster.shop.receive.in-daemon", "true"),
                         Map.entry("cluster.shop.retention.window", "4w"),
                         Map.entry("cluster.shop.retention.keep-within", "4w"),
                         Map.entry("cluster.shop.retention.keep-last", "2"),
