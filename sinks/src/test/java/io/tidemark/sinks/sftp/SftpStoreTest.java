@@ -207,7 +207,7 @@ final class SftpStoreTest extends ObjectStoreContract {
                 () -> names("a/b/"),
                 () -> put("a/b", bytes("x")),
                 () -> store().delete(ObjectName.of("a")).block(),
-                () -> store().leftovers().blockLast())) {
+                () -> now(store().leftovers().count()))) {
             assertThatThrownBy(call::run).isInstanceOf(StoreUnavailable.class).hasMessageContaining("does not exist");
         }
         assertThat(root).doesNotExist();
