@@ -37,25 +37,25 @@
     <azure-blob.version>12.37.2</azure-blob.version>
     <google-storage.version>v1-rev20260524-2.0.0</google-storage.version>
     <google-api-client.version>2.9.2</google-api-client.version>
-    <google-auth.version>1.57.0</google-auth.version>
+    <google-auth.version>1.58.0</google-auth.version>
     <google-http.version>2.2.0</google-http.version>
     <grpc-context.version>1.70.0</grpc-context.version>
     <j2objc.version>3.1</j2objc.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <sshd.version>2.20.1</sshd.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <reactor.version>2025.0.8</reactor.version>
     <junit.version>6.1.3</junit.version>
     <tink.version>1.24.0</tink.version>
     <gson.version>2.13.2</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <scram.version>3.2</scram.version>
+    <scram.version>3.4</scram.version>
     <zstd.version>1.5.7-28</zstd.version>
     <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <logback.version>1.6.8</logback.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
     <jspecify.version>1.0.1</jspecify.version>
     <assertj.version>3.27.7</assertj.version>
@@ -63,9 +63,9 @@
     <jmh.version>1.37</jmh.version>
     <archunit.version>1.5.0</archunit.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
-    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <jna.version>5.18.1</jna.version>
+    <jna.version>5.19.1</jna.version>
     <xz.version>1.12</xz.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <s3proxy.jackson-annotations.version>2.22</s3proxy.jackson-annotations.version>

@@ -6,6 +6,7 @@ import com.ongres.scram.common.exception.ScramException;
 import com.ongres.scram.common.exception.ScramServerErrorException;
 import com.ongres.scram.common.util.TlsServerEndpoint;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -65,19 +66,17 @@ final class ScramExchange {
     }
 
     private static byte[] binding(String where, X509Certificate certificate) {
-        byte[] data = new byte[0];
         try {
-            data = TlsServerEndpoint.getChannelBindingData(certificate);
+            return TlsServerEndpoint.getChannelBindingHash(certificate);
         } catch (CertificateEncodingException e) {
             throw new PostgresFailed("the certificate of " + where + " cannot be read: " + e.getMessage(), e);
-        }
-        if (data.length == 0) {
+        } catch (NoSuchAlgorithmException e) {
             throw new PostgresFailed(
                     "the certificate of " + where + " is signed by " + certificate.getSigAlgName()
                             + ", for which channel binding is not defined",
-                    "give the server a certificate signed by RSA or ECDSA with SHA-2, or write channel_binding=disable");
+                    "give the server a certificate signed by RSA or ECDSA with SHA-2, or write channel_binding=disable",
+                    e);
         }
-        return data;
     }
 
     String mechanism() {
