@@ -93,7 +93,7 @@ final class UndoOptions {
         }
         if (target.before != null && UndoneStatement.parse(target.before).rows().isEmpty()) {
             throw new RefusedForSafety(
-                    "--undo reverses changes of rows, and cannot reverse a DROP or a TRUNCATE",
+                    "--undo reverses changes of rows, and cannot bring back what was dropped or truncated",
                     "leave --undo out, and add --table NAME: the file then has the whole table as it was before");
         }
     }

@@ -246,11 +246,13 @@ final class WalAsFoundTest {
         Lsn change = TdeRecordSample.ROTATE_KEY.in(made);
         storedAsFound(made);
 
-        assertThat(needed(bench.plan(sources(), KeyChoice.ORIGINS)))
-                .contains(
-                        "principal key \"" + TdeRecordSample.KEY + "\"",
-                        "for WAL from " + change + " on: NOT AVAILABLE");
-        RestoreRequest latest = RestoreRequest.latest(bench.target());
+        assertThatThrownBy(() -> bench.plan(sources(), KeyChoice.ORIGINS))
+                .isInstanceOf(KeysFailed.class)
+                .hasMessageContaining(TdeRecordSample.KEY);
+        KeyChoice insisting = KeyChoice.ORIGINS.with(KeyChoice.Origins.MAY_BE_MISSING);
+        assertThat(needed(bench.plan(sources(), insisting)))
+                .contains("principal key \"" + TdeRecordSample.KEY + "\"", "for WAL from " + change + " on: MISSING");
+        RestoreRequest latest = Requests.withKeys(RestoreRequest.latest(bench.target()), insisting);
         assertThat(needed(bench.plan(sources(), latest.withTarget(new RecoveryTarget.Position(change)))))
                 .as("the record at the target is replayed too")
                 .contains(TdeRecordSample.KEY);
