@@ -19,6 +19,7 @@ import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.restore.Requests;
 import io.tidemark.pipeline.restore.TdeBench;
 import io.tidemark.pipeline.restore.TdeOrigin;
 import io.tidemark.pipeline.restore.plan.PlanText;
