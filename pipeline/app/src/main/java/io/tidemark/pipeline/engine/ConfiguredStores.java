@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine;
 
 import io.tidemark.pipeline.backup.request.BackupSettings;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProxySettings;
@@ -19,6 +20,7 @@ import io.tidemark.sinks.decorator.RetryPolicy;
 import io.tidemark.sinks.local.LocalDirectoryStore;
 import io.tidemark.sinks.proxy.HttpProxy;
 import io.tidemark.sinks.upload.PartMemory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +41,7 @@ final class ConfiguredStores implements Stores {
     private @Nullable StoreFlow flow;
     private @Nullable Buckets buckets;
     private @Nullable Clouds clouds;
+    private @Nullable SftpServers sftpServers;
     private volatile @Nullable Instant asOf;
 
     ConfiguredStores(
@@ -67,6 +70,9 @@ final class ConfiguredStores implements Stores {
                     LocalDirectoryStore.open(
                             place.directory().resolve(cluster.name()), engine.files(), engine.random()));
         }
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            return flowing(cluster, repository, sftpServers().connection(sftp).store(cluster.name()));
+        }
         if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
             return flowing(cluster, repository, clouds().connection(cloud).store(cluster.name()));
         }
@@ -89,6 +95,10 @@ final class ConfiguredStores implements Stores {
                             engine.random())
                     .map(store -> flowing(cluster, repository, store));
         }
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            ObjectStore store = store(cluster, repository);
+            return sftpServers().tried(sftp, cluster.name(), store).thenReturn(store);
+        }
         if (repository.place() instanceof RepositoryPlace.Cloud cloud) {
             // The trial runs with retries, because Google allows one write a second to a name.
             ObjectStore store = store(cluster, repository);
@@ -99,6 +109,21 @@ final class ConfiguredStores implements Stores {
         return why == null
                 ? buckets().tried(bucket, cluster.name()).map(store -> flowing(cluster, repository, store))
                 : Mono.error(() -> new StoreFailed("init in " + bucket.of(cluster.name()) + ": " + why));
+    }
+
+    /** See {@link CommandContext#hasMarker}. */
+    Mono<Boolean> hasMarker(ClusterSettings cluster, RepositorySettings repository, ObjectStore store) {
+        Mono<Boolean> marker = store.stat(ObjectNames.MARKER).hasElement();
+        if (repository.place() instanceof RepositoryPlace.Sftp sftp) {
+            return sftpServers()
+                    .connection(sftp)
+                    .exists(cluster.name())
+                    .flatMap(exists -> exists ? marker : Mono.just(false));
+        }
+        return repository.place() instanceof RepositoryPlace.Directory place
+                        && Files.notExists(place.directory().resolve(cluster.name()))
+                ? Mono.just(false)
+                : marker;
     }
 
     /** See {@link CommandContext#readAsOf}. */
@@ -144,6 +169,13 @@ final class ConfiguredStores implements Stores {
             throw new StoreUnsuitable(
                     e.getMessage() + e.hint().map(hint -> "\nHINT: " + hint).orElse(""), e);
         }
+    }
+
+    private synchronized SftpServers sftpServers() {
+        if (sftpServers == null) {
+            sftpServers = new SftpServers(engine);
+        }
+        return sftpServers;
     }
 
     /** Returns the memory for the parts of one bucket. The daemon counts them in its budget for each file that it archives. */
@@ -198,8 +230,13 @@ final class ConfiguredStores implements Stores {
     /** Closes the clients that were opened for this configuration. The caller makes sure that nothing uses them any more. */
     void close() {
         Buckets opened;
+        SftpServers connected;
         synchronized (this) {
             opened = buckets;
+            connected = sftpServers;
+        }
+        if (connected != null) {
+            connected.close();
         }
         if (opened != null) {
             opened.close();

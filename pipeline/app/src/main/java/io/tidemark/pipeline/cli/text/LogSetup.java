@@ -43,6 +43,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 .setLevel(Level.OFF);
         // Azure's SDK logs each error before it passes it on, also that an object is absent.
         logs.getLogger("com.azure").setLevel(Level.OFF);
+        // MINA SSHD logs each lost connection, which the store reports itself.
+        logs.getLogger("org.apache.sshd").setLevel(Level.OFF);
         // On a host without a network card, Netty warns that it takes random bytes for the names of its channels.
         logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.OFF);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

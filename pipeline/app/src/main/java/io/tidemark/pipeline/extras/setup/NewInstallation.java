@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
@@ -81,6 +82,9 @@ public final class NewInstallation {
         }
         if (!draft.has(SiteSettings.PROXY_URL.key()) && usesHttp(repository)) {
             ProxyVariables.in(environment).ifPresent(this::takeProxy);
+        }
+        if (repository.name().equals("sftp")) {
+            takeSshFiles(environment);
         }
         // A new repository has no hosts with an older Tidemark.
         set("backup.format", "2");
@@ -158,6 +162,27 @@ public final class NewInstallation {
             Path place = file.resolveSibling("proxy.password");
             credentials.put(place, password);
             set(SiteSettings.PROXY_PASSWORD.key(), "file:" + place);
+        }
+    }
+
+    /** Proposes the files that {@code ssh} would use for this user, unless {@code --set} has named others. */
+    private void takeSshFiles(Map<String, String> environment) {
+        String own = "repository.sftp.sftp.";
+        Path ssh = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".ssh")
+                .toAbsolutePath();
+        if (!draft.has(own + "key")) {
+            Path key = Stream.of("id_ed25519", "id_ecdsa", "id_rsa")
+                    .map(ssh::resolve)
+                    .filter(Files::exists)
+                    .findFirst()
+                    .orElseThrow(() -> new UsageError(
+                            "setup needs a key to log in at the SFTP server, and " + ssh + " has none",
+                            "make one with `ssh-keygen -t ed25519`, and install it with `ssh-copy-id`; or name one with --set "
+                                    + own + "key=file:/PATH"));
+            set(own + "key", "file:" + key);
+        }
+        if (!draft.has(own + "fingerprint")) {
+            set(own + "known-hosts", ssh.resolve("known_hosts").toString());
         }
     }
 
