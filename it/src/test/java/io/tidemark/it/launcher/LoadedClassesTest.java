@@ -20,7 +20,7 @@ final class LoadedClassesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--version", "--help"})
-    void versionAndHelp_loadNoLibraryButReactorsTypes(String option) throws IOException, InterruptedException {
+    void versionAndHelp_loadNoLibrary(String option) throws IOException, InterruptedException {
         List<String> loaded = loaded(option);
 
         assertThat(loaded).noneMatch(name -> name.matches("(picocli|ch|org.slf4j|io.netty|software|com.google)\\..*"));
@@ -32,16 +32,18 @@ final class LoadedClassesTest {
         Path frozen = Installation.sourceTree().resolve("it/src/test/resources/frozen");
         Path key = Files.copy(frozen.resolve("box.key"), scratch.resolve("box.key"));
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-        String cluster;
-        try (Stream<Path> clusters = Files.list(frozen.resolve("repository"))) {
-            cluster = clusters.findFirst().orElseThrow().getFileName().toString();
+        // The command writes an index, so it gets a copy.
+        try (Stream<Path> all = Files.walk(frozen.resolve("repository"))) {
+            for (Path one : all.toList()) {
+                Files.copy(one, scratch.resolve(frozen.relativize(one)));
+            }
         }
-        Path configuration = Files.writeString(
-                scratch.resolve("tidemark.yaml"), """
-                cluster: { %s: { data-directory: "%s/data" } }
+        Path configuration =
+                Files.writeString(scratch.resolve("tidemark.yaml"), """
+                cluster: { frozen: { data-directory: "%s/data" } }
                 repository: { local: { directory: "%s/repository" } }
                 keys: { memory: "%s", provider: { box: { file: "%s" } }, recipients: [{ provider: box }] }
-                """.formatted(cluster, scratch, frozen, scratch, key));
+                """.formatted(scratch, scratch, scratch, key));
 
         List<String> loaded = loaded("info", "--config", configuration.toString());
 
