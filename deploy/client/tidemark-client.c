@@ -3,7 +3,7 @@
  *     tidemark-client ARGUMENT...                    ends with 100 + the daemon's exit code, 205, or 120 if there is no answer
  *     tidemark-client --start PROGRAM ARGUMENT...    starts a daemon and ends with 0 when it runs
  *
- * docs/daemon.md describes the protocol. The launcher (bin/tidemark) runs this program and turns its exit code into the final one. */
+ * docs/operate/daemon.md describes the protocol. The launcher (bin/tidemark) runs this program and turns its exit code into the final one. */
 #include "client.h"
 
 #include <errno.h>
@@ -112,7 +112,7 @@ static bool begins(const char *line, size_t length, const char *word)
 }
 
 /* Handles one line of the answer, which includes its newline. Returns the client's exit code if it is the last line. Codes that are not in
- * docs/exit-codes.md are treated as no answer. */
+ * docs/reference/exit-codes.md are treated as no answer. */
 static int obey(const char *line, size_t length)
 {
     static const int codes[] = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 70, 205};

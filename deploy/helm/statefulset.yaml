@@ -1,5 +1,5 @@
 # An example of one PostgreSQL server that archives with Tidemark, and restores itself if its volume is empty. It uses the ConfigMap and
-# the service account of a release named tidemark. docs/kubernetes.md says how to make the image and the Secrets.
+# the service account of a release named tidemark. docs/platforms/kubernetes.md says how to make the image and the Secrets.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Alerts for Prometheus: add this file to rule_files. docs/monitoring.md explains each metric. A "critical" alert needs somebody at once,
+# Alerts for Prometheus: add this file to rule_files. docs/operate/monitoring.md explains each metric. A "critical" alert needs somebody at once,
 # because otherwise data will be lost or the server will stop. A "warning" can wait until the morning.
 groups:
   - name: tidemark
@@ -104,7 +104,7 @@ groups:
             Mostly two servers archive under one name after a failover, or a server was set back in time. Nothing is overwritten, and the refused
             files are kept beside the others.
           action: >-
-            `tidemark daemon status` names the file, `tidemark info` shows which server wrote what; docs/branches.md says how to go on.
+            `tidemark daemon status` names the file, `tidemark info` shows which server wrote what; docs/recover/branches.md says how to go on.
 
       - alert: TidemarkRepositoryFails
         expr: >-

@@ -1,4 +1,4 @@
-# docs/kubernetes.md has a whole example.
+# docs/platforms/kubernetes.md has a whole example.
 
 # Tidemark's image, in a registry of yours: registry.example.com/tidemark:0.1.0
 image: ""

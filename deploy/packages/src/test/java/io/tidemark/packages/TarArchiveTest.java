@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Installs the tar archive on a system without Java, as docs/install.md says. */
+/** Installs the tar archive on a system without Java, as docs/start/install.md says. */
 final class TarArchiveTest {
     @Test
     void tarArchive_backsUpAndRestores_withNothingElseInstalled() throws IOException, InterruptedException {

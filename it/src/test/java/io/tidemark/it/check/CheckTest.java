@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CheckTest {
-    /** The same statements as in docs/archive.md. */
+    /** The same statements as in docs/start/archive.md. */
     private static final List<String> ROLE = List.of(
             "CREATE ROLE tidemark LOGIN REPLICATION",
             "GRANT pg_monitor TO tidemark",

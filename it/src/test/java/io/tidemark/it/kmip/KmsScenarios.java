@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the KMIP client must pass with every server. docs/kmip-servers.md describes how the servers differ. */
+/** Tests that the KMIP client must pass with every server. docs/internals/kmip-servers.md describes how the servers differ. */
 abstract class KmsScenarios extends KmsFixture {
     // versions of the protocol
 

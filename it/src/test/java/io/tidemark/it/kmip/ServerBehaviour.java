@@ -1,7 +1,7 @@
 package io.tidemark.it.kmip;
 
 /**
- * How servers differ in error numbers and in the keys that they return. The values were measured; docs/kmip-servers.md
+ * How servers differ in error numbers and in the keys that they return. The values were measured; docs/internals/kmip-servers.md
  * describes them.
  */
 public enum ServerBehaviour {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs the commands of docs/coming-from.md in their order, on a server that archives with another tool. A script replaces
+ * Runs the commands of docs/start/coming-from.md in their order, on a server that archives with another tool. A script replaces
  * pgBackRest.
  */
 @ExtendWith(TestEnvironment.Provided.class)
 final class ComingFromPgBackRestTest {
-    private static final String PAGE = "docs/coming-from.md";
+    private static final String PAGE = "docs/start/coming-from.md";
     private static final String CONFIGURATION = "/etc/postgresql/17/main/postgresql.conf";
     private static final Pattern ARCHIVE_COMMAND = Pattern.compile("(?m)^archive_command = .*$");
     private static final Pattern ROOT = Pattern.compile("\\broot: [0-9a-f]{32}\\b");

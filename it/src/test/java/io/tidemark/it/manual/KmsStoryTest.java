@@ -36,12 +36,12 @@ import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The life of a cluster with pg_tde and a KMS. It runs the commands of docs/pg_tde-with-a-kms.md, recovers across a rotation, a
- * renewed certificate and a revoked key, loses host and KMS, and goes on with the recovery sheet and docs/disaster-recovery.md.
+ * The life of a cluster with pg_tde and a KMS. It runs the commands of docs/start/pg_tde-with-a-kms.md, recovers across a rotation, a
+ * renewed certificate and a revoked key, loses host and KMS, and goes on with the recovery sheet and docs/recover/disaster-recovery.md.
  */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class KmsStoryTest {
-    private static final String PAGE = "docs/pg_tde-with-a-kms.md";
+    private static final String PAGE = "docs/start/pg_tde-with-a-kms.md";
     private static final String CIPHERS = "--set keys.tde.kmip.ciphers.0=TLS_RSA_WITH_AES_128_CBC_SHA256";
     private static final Pattern SHEET_COMMAND = Pattern.compile("(?m)^  tidemark restore (.*\\\\\n)+.*");
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -263,7 +263,7 @@ final class KmsStoryTest {
                 .isEqualTo(ledger.last().state());
     }
 
-    /** Does what docs/disaster-recovery.md says under "When the server runs again". */
+    /** Does what docs/recover/disaster-recovery.md says under "When the server runs again". */
     private void archiveAgain(String sheet, S3Server minio, Path etc) {
         String configuration = """
                 cluster:

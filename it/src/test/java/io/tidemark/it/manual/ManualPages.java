@@ -42,7 +42,7 @@ final class ManualPages {
     /**
      * A piece of code in the manual.
      *
-     * @param place page and heading, for example {@code docs/restore.md: In place}
+     * @param place page and heading, for example {@code docs/recover/restore.md: In place}
      * @param comment the comment after the code; empty if there is none
      */
     record Code(Kind kind, String text, String comment, String place) {

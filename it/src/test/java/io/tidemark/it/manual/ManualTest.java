@@ -28,32 +28,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ManualTest {
     /** Pages, or single sections of pages, in the order in which a reader needs them. */
     private static final List<String> STORY = List.of(
-            "docs/archive.md",
-            "docs/backup.md",
-            "docs/daemon.md: How it is",
-            "docs/monitoring.md: With Nagios",
-            "docs/keys.md",
-            "docs/repositories.md",
-            "docs/expiry.md: Retention",
-            "docs/restore.md: Restore and",
-            "docs/restore.md: In place",
-            "docs/copies.md: Make a copy",
-            "docs/restore.md: Over a stopped cluster",
-            "docs/restore.md: Single databases",
-            "docs/copies.md: When",
-            "docs/disaster-recovery.md");
+            "docs/start/archive.md",
+            "docs/operate/backup.md",
+            "docs/operate/daemon.md: How it is",
+            "docs/operate/monitoring.md: With Nagios",
+            "docs/operate/keys.md",
+            "docs/operate/repositories.md",
+            "docs/operate/expiry.md: Retention",
+            "docs/recover/restore.md: Restore and",
+            "docs/recover/restore.md: In place",
+            "docs/recover/copies.md: Make a copy",
+            "docs/recover/restore.md: Over a stopped cluster",
+            "docs/recover/restore.md: Single databases",
+            "docs/recover/copies.md: When",
+            "docs/recover/disaster-recovery.md");
 
     /** Sections that are the same for both layouts. They are tested with only one of them, to save time. */
     private static final List<String> ONCE = List.of(
-            "docs/daemon.md",
-            "docs/monitoring.md",
-            "docs/keys.md",
-            "docs/repositories.md",
-            "docs/expiry.md",
-            "docs/restore.md: Over a stopped cluster",
-            "docs/restore.md: Single databases",
-            "docs/copies.md: When",
-            "docs/disaster-recovery.md: When the server runs again");
+            "docs/operate/daemon.md",
+            "docs/operate/monitoring.md",
+            "docs/operate/keys.md",
+            "docs/operate/repositories.md",
+            "docs/operate/expiry.md",
+            "docs/recover/restore.md: Over a stopped cluster",
+            "docs/recover/restore.md: Single databases",
+            "docs/recover/copies.md: When",
+            "docs/recover/disaster-recovery.md: When the server runs again");
 
     private static final String ACCIDENT = "2026-11-27 02:59:00+01:00";
     private static final Pattern ROOT = Pattern.compile("\\broot: ([0-9a-f]{32})\\b");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows docs/setup.md from a running server that does not archive, and then the recovery sheet. */
+/** Follows docs/start/setup.md from a running server that does not archive, and then the recovery sheet. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class SetupTest {
     private final TestEnvironment environment;

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Two clusters are set up as docs/setup.md says, and one service backs up both into MinIO. One fails over and is upgraded as
- * docs/upgrades.md says. Then the host is lost, and the sheets of the first day bring both back.
+ * Two clusters are set up as docs/start/setup.md says, and one service backs up both into MinIO. One fails over and is upgraded as
+ * docs/operate/upgrades.md says. Then the host is lost, and the sheets of the first day bring both back.
  */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class TwoClustersTest {

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Real Patroni and etcd on this host, configured from the blocks of docs/patroni.md. */
+/** Real Patroni and etcd on this host, configured from the blocks of docs/platforms/patroni.md. */
 final class PatroniNodes implements AutoCloseable {
     private static final VirtualEnvironment PATRONI =
             new VirtualEnvironment("patroni", "patroni.dcs.etcd3, psycopg2", "patroni[etcd3,psycopg2-binary]==4.1.5");
@@ -116,7 +116,7 @@ final class PatroniNodes implements AutoCloseable {
 
     private static String block(String name) throws IOException {
         Matcher block = Pattern.compile("(?ms)^( *)```yaml\n *# " + Pattern.quote(name) + "\n(.*?)^ *```")
-                .matcher(Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/patroni.md")));
+                .matcher(Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/platforms/patroni.md")));
         assertThat(block.find()).as(name + " is in the manual").isTrue();
         return block.group(2).replaceAll("(?m)^" + block.group(1), "");
     }

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Follows docs/patroni.md with real Patroni, etcd and MinIO. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
+/** Follows docs/platforms/patroni.md with real Patroni, etcd and MinIO. A lost node takes 20 seconds to be noticed, so that part needs a higher effort. */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class PatroniTest {
     private static final long SEED = 37_002;

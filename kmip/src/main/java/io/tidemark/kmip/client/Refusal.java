@@ -15,7 +15,7 @@ import io.tidemark.kmip.tls.KmipTls;
 /**
  * Turns a server's refusal into an exception with a message for its operator. Servers use different numbers for the same
  * reason, so the numbers are grouped by {@link io.tidemark.kmip.message.ResultReason#meaning()}; see {@code
- * docs/kmip-servers.md}.
+ * docs/internals/kmip-servers.md}.
  */
 final class Refusal {
     /** Authentication Not Successful. The server refuses the client, not the key. */

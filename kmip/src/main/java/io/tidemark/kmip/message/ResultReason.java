@@ -9,7 +9,7 @@ import java.util.OptionalInt;
  * The number that says why a server refused. Servers use different numbers for the same reason, and also send numbers of later
  * KMIP versions. So decide by {@link #meaning()} and never by a single number.
  *
- * <p>Source: KMIP 2.1, Result Reason Enumeration; {@code docs/kmip-servers.md} has the numbers that servers send.
+ * <p>Source: KMIP 2.1, Result Reason Enumeration; {@code docs/internals/kmip-servers.md} has the numbers that servers send.
  */
 public record ResultReason(int code) {
     /** Used if a result is neither a success nor has a reason. */

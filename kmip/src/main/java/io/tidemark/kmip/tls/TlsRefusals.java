@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Turns TLS failures into exceptions with a clear message. JSSE reports an alert of the server only in the text of its
  * exception, so that text is read here.
  *
- * <p>Source: RFC 8446, Alert Protocol; {@code docs/kmip-servers.md} has the alerts that servers send.
+ * <p>Source: RFC 8446, Alert Protocol; {@code docs/internals/kmip-servers.md} has the alerts that servers send.
  */
 final class TlsRefusals {
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");

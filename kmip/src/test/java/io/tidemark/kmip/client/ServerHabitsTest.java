@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The most important habits of real servers ({@code docs/kmip-servers.md}), tested over TLS. */
+/** The most important habits of real servers ({@code docs/internals/kmip-servers.md}), tested over TLS. */
 final class ServerHabitsTest {
     @TempDir
     private Path directory;

@@ -3,7 +3,7 @@ package io.tidemark.kmip.testing;
 import io.tidemark.kmip.message.ProtocolVersion;
 import java.util.List;
 
-/** The differences between real servers that matter for tests; {@code docs/kmip-servers.md} has all of them. */
+/** The differences between real servers that matter for tests; {@code docs/internals/kmip-servers.md} has all of them. */
 public enum Dialect {
     /** Cosmian KMS 5.26 hides keys of other owners, and returns a deactivated key only by Export. */
     COSMIAN(0x37, 0x37, 0x43, 0x0A),

@@ -1,7 +1,7 @@
 package io.tidemark.crypto.tde.keys;
 
 /**
- * The offsets of the fields in an entry of a key file, in bytes from the entry's beginning. docs/pg_tde-files.md has them in a
+ * The offsets of the fields in an entry of a key file, in bytes from the entry's beginning. docs/internals/pg_tde-files.md has them in a
  * table.
  *
  * @param bytes length of an entry

@@ -66,7 +66,7 @@ class RelationCipherTest {
         return buffer.position(before).put(content).position(before).slice();
     }
 
-    /** Calculates the IV with big integers, as docs/pg_tde-files.md describes it. The init fork counts as the main one. */
+    /** Calculates the IV with big integers, as docs/internals/pg_tde-files.md describes it. The init fork counts as the main one. */
     private static byte[] reference(InternalKey key, ForkNumber fork, long block, byte[] plain) {
         BigInteger tweak = BigInteger.valueOf(fork == ForkNumber.INIT ? 0 : fork.number())
                 .shiftLeft(64)

@@ -9,7 +9,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A slow second implementation of pg_tde's WAL encryption, byte by byte with big integers, as docs/pg_tde-files.md describes
+ * A slow second implementation of pg_tde's WAL encryption, byte by byte with big integers, as docs/internals/pg_tde-files.md describes
  * it. Tests compare the fast one with it.
  */
 final class ReferenceKeystream {

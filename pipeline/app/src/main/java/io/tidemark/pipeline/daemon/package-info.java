@@ -4,7 +4,7 @@
  * io.tidemark.pipeline.daemon.StatusReport} describes its state.
  * Flow: client -> socket -> Call -> CallHandler -> lines of the answer.
  * Never needs files of its own for safety: after kill -9 the commands do the work themselves.
- * Source: docs/daemon.md.
+ * Source: docs/operate/daemon.md.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon;

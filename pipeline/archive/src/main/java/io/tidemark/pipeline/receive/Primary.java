@@ -122,7 +122,7 @@ record Primary(
             throw new IntegrityFailed(
                     "the archive has another timeline " + timeline.number() + " than "
                             + connection.server().where() + ": two servers were promoted to the same timeline",
-                    "decide which one is production; docs/branches.md says how");
+                    "decide which one is production; docs/recover/branches.md says how");
         }
         return StoredHistory.parse(timeline, content);
     }
@@ -157,7 +157,7 @@ record Primary(
         return new IntegrityFailed(
                 where() + " was set back, or another server writes timeline "
                         + history.timeline().number() + " too: " + sign,
-                "the server that is production needs a timeline of its own; docs/branches.md says how");
+                "the server that is production needs a timeline of its own; docs/recover/branches.md says how");
     }
 
     String where() {

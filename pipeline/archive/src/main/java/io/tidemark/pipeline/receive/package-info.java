@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.receive.Receiver}: it asks the hosts until {@code Primary} accepts one.
  * {@code StreamSession} streams from there, {@code StartSearch} says where it begins, and {@code PieceWriter} stores the pieces.
  * {@link io.tidemark.pipeline.receive.Heartbeat} shows a supervisor that the receiver does not hang.
- * Source: docs/receive.md.
+ * Source: docs/operate/receive.md.
  */
 @NullMarked
 package io.tidemark.pipeline.receive;

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.config.Configuration}. The package {@code declaration} declares each setting once, with its type,
  * default and description; the package {@code reading} makes a Configuration of files, environment variables and options.
  * Never opens a repository or a key: the code that uses a file named here reads that file.
- * Source: docs/configuration.md.
+ * Source: docs/reference/configuration.md.
  */
 @NullMarked
 package io.tidemark.pipeline.config;

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.failure.TidemarkException}, whose subclasses are all here; {@link
  * io.tidemark.pipeline.failure.FailureKind} decides the exit code. {@link io.tidemark.pipeline.failure.SystemWords} turns errors of the
  * operating system into words for people.
- * Source: docs/exit-codes.md.
+ * Source: docs/reference/exit-codes.md.
  */
 @NullMarked
 package io.tidemark.pipeline.failure;

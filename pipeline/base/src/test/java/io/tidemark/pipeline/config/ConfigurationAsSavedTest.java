@@ -261,7 +261,7 @@ final class ConfigurationAsSavedTest {
         assertThat(shown(effective, "repository.local.directory")).isEqualTo("/else");
     }
 
-    /** Each variable in docs/configuration.md must set the key that is printed beside it. */
+    /** Each variable in docs/reference/configuration.md must set the key that is printed beside it. */
     @Test
     void everyExampleOfTheReference_setsItsOwnKey() throws IOException {
         List<String> examples = ConfigurationReference.markdown()

@@ -5,7 +5,7 @@
  * FileRestorer.
  * Never writes before the plan is complete, never outside of the directories that the plan names, and never over existing files unless
  * {@code --delta} was given.
- * Source: docs/restore.md and docs/FORMAT.md; PostgreSQL 17, documentation, "Recovering Using a Continuous Archive Backup".
+ * Source: docs/recover/restore.md and docs/FORMAT.md; PostgreSQL 17, documentation, "Recovering Using a Continuous Archive Backup".
  */
 @NullMarked
 package io.tidemark.pipeline.restore;

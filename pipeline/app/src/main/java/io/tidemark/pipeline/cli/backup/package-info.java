@@ -1,4 +1,4 @@
-/** The command {@code backup} and its reports, as text and JSON. See docs/backup.md for its options. */
+/** The command {@code backup} and its reports, as text and JSON. See docs/operate/backup.md for its options. */
 @NullMarked
 package io.tidemark.pipeline.cli.backup;
 

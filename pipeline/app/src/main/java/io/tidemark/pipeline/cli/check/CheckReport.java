@@ -20,7 +20,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
     /**
      * Exit codes, the most serious first: damage to what is stored; missing keys, without which it cannot be read; then faults
      * that prevent new archives and backups (a wrong setting comes before its effect on the server); and last what may pass by
-     * itself. docs/exit-codes.md lists the same order.
+     * itself. docs/reference/exit-codes.md lists the same order.
      */
     static final List<ExitCode> WORST_FIRST = List.of(
             ExitCode.BUG,

@@ -66,7 +66,7 @@ public final class ConfigCommand {
         private record Setting(String key, String value, String origin) {}
     }
 
-    /** The command {@code config reference}, which prints docs/configuration.md. */
+    /** The command {@code config reference}, which prints docs/reference/configuration.md. */
     @Command(name = "reference", description = "Prints the reference of every setting (Markdown).")
     static final class Reference implements Verb {
         @Override

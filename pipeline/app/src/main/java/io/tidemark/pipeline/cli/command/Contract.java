@@ -3,9 +3,9 @@ package io.tidemark.pipeline.cli.command;
 import java.util.List;
 import java.util.Locale;
 
-/** Who reads the exit code of a command, and what that reader understands. {@code docs/exit-codes.md} explains the codes. */
+/** Who reads the exit code of a command, and what that reader understands. {@code docs/reference/exit-codes.md} explains the codes. */
 public enum Contract {
-    /** A person or a script, who read the table in {@code docs/exit-codes.md}. */
+    /** A person or a script, who read the table in {@code docs/reference/exit-codes.md}. */
     TABLE(ExitCode.DEADLINE.number()),
 
     /** PostgreSQL's archiver. It takes 0 for success and tries again after 1 to 125. A higher code restarts the archiver. */

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The exit codes, as the table in docs/exit-codes.md has them. A code never gets another meaning. {@code ExitCodeTest} compares
+ * The exit codes, as the table in docs/reference/exit-codes.md has them. A code never gets another meaning. {@code ExitCodeTest} compares
  * the table with this list.
  */
 public enum ExitCode {
@@ -41,7 +41,7 @@ public enum ExitCode {
         this.meaning = meaning;
     }
 
-    /** Returns whether the code is in the table of docs/exit-codes.md. The other codes are for Nagios. */
+    /** Returns whether the code is in the table of docs/reference/exit-codes.md. The other codes are for Nagios. */
     public boolean isOfTheTable() {
         return this != WARNING && this != CRITICAL;
     }
@@ -50,7 +50,7 @@ public enum ExitCode {
         return number;
     }
 
-    /** Returns the meaning in the words of docs/exit-codes.md. */
+    /** Returns the meaning in the words of docs/reference/exit-codes.md. */
     public String meaning() {
         return meaning;
     }

@@ -2,7 +2,7 @@ package io.tidemark.pipeline.cli.command;
 
 /**
  * Ends the process with the exit code of another command that was run for the caller. The code is passed on unchanged: it has
- * no meaning in docs/exit-codes.md, and is no failure of Tidemark.
+ * no meaning in docs/reference/exit-codes.md, and is no failure of Tidemark.
  */
 public final class PassedOn extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -39,7 +39,7 @@ public final class NotifyCommand {
             if (tests.isEmpty()) {
                 throw new UsageError(
                         "neither notify.webhook nor notify.program is configured",
-                        "docs/notifications.md says how to set them; --heartbeat tests notify.heartbeat");
+                        "docs/operate/notifications.md says how to set them; --heartbeat tests notify.heartbeat");
             }
             ExitCode code = ExitCode.DONE;
             for (Map.Entry<String, Runnable> test : tests.entrySet()) {

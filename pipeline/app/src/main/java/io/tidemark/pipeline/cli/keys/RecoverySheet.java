@@ -124,7 +124,7 @@ public final class RecoverySheet {
         lines.add(
                 "Both make a copy. To replace the lost host instead, add --same-cluster --with-config, and give --to the");
         lines.add("old data directory. On Debian, first remove the empty cluster: pg_dropcluster --stop VERSION main");
-        lines.add("docs/disaster-recovery.md says how the server then archives again.");
+        lines.add("docs/recover/disaster-recovery.md says how the server then archives again.");
         return lines;
     }
 

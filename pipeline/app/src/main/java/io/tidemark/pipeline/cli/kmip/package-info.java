@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.cli.kmip.KmipCommand}, which lists them.
  * Flow: options -> {@code extras.kmip} -> text or JSON.
  * Never prints a key, except by {@code kmip decode --reencode}, which prints the message it was given.
- * Source: {@code docs/kms.md}.
+ * Source: {@code docs/operate/kms.md}.
  */
 @NullMarked
 package io.tidemark.pipeline.cli.kmip;

@@ -3,7 +3,7 @@
  * {@code extract} restore to the same targets, into a scratch directory.
  * Start with {@link io.tidemark.pipeline.cli.restore.RestoreCommand}; {@code RestoreOptions} turns its options into a request.
  * Flow: options -> RestoreRequest -> RestoreOperation -> the plan, or what was restored.
- * Source: docs/restore.md.
+ * Source: docs/recover/restore.md.
  */
 @NullMarked
 package io.tidemark.pipeline.cli.restore;

@@ -155,7 +155,7 @@ public final class SetupCommand implements Verb {
         if (repository != null && !address(context, repository).isIn(configured.effective())) {
             throw new RefusedForSafety(
                     file + " exists and has another repository, which all its clusters use",
-                    "leave --repository out to continue with that one. To add a repository: docs/repositories.md");
+                    "leave --repository out to continue with that one. To add a repository: docs/operate/repositories.md");
         }
         String name = context.options().cluster();
         ServerChoice choice = new ServerChoice(configured, namedDirectory(context), connection);

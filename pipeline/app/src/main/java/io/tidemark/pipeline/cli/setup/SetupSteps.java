@@ -268,7 +268,7 @@ final class SetupSteps {
             line(
                     "then",
                     "copy " + Path.of(context.effective().file().name()).getParent()
-                            + " to the other nodes; docs/patroni.md has the rest");
+                            + " to the other nodes; docs/platforms/patroni.md has the rest");
         }
         if (!settings.isArchiving() || changes.containsKey("max_wal_senders")) {
             line(server.isUnderPatroni() ? "then" : "next", server.restartCommand());

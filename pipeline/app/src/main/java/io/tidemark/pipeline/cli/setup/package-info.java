@@ -1,7 +1,7 @@
 /**
  * The command {@code setup}, which leads from a running server to its first backup.
  * Start with {@link io.tidemark.pipeline.cli.setup.SetupCommand}.
- * Source: docs/archive.md.
+ * Source: docs/start/archive.md.
  */
 @NullMarked
 package io.tidemark.pipeline.cli.setup;

@@ -4,7 +4,7 @@
  * order; {@link io.tidemark.pipeline.daemon.ahead.ArchiveLines} finds the line of a server.
  * Three promises hold here: a file is acknowledged only if it is the one that was stored; nothing is archived ahead for a
  * server that has not asked since its start; no repository shows a file before the files in front of it.
- * Source: docs/daemon.md; PostgreSQL 17, pgarch.c.
+ * Source: docs/operate/daemon.md; PostgreSQL 17, pgarch.c.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon.ahead;

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.daemon.fetch.Recoveries}; {@code FetchAhead} does the work for one server.
  * A segment that was fetched ahead is written only when PostgreSQL asks for it. And if it was not found ahead, the repositories
  * are asked again: "absent" is never concluded from that.
- * Source: docs/daemon.md; PostgreSQL 18, xlogrecovery.c.
+ * Source: docs/operate/daemon.md; PostgreSQL 18, xlogrecovery.c.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon.fetch;

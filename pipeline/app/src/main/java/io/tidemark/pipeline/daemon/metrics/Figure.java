@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * All figures that {@code /metrics} shows. Their names follow the conventions of Prometheus. Names and labels must never
- * change, because alerts and dashboards of users depend on them. docs/monitoring.md has the same list.
+ * change, because alerts and dashboards of users depend on them. docs/operate/monitoring.md has the same list.
  */
 enum Figure {
     PROCESS_START("process_start_time_seconds", "when the process started, in seconds since 1970"),

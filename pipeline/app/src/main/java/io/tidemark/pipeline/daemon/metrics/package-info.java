@@ -4,7 +4,7 @@
  * the state of all clusters.
  * Flow: events, surveys -> Standing -> {@code tidemark daemon status}, and Exposition -> MetricsServer.
  * Never makes archiving wait, and leaves out figures that are not known.
- * Source: docs/monitoring.md.
+ * Source: docs/operate/monitoring.md.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon.metrics;

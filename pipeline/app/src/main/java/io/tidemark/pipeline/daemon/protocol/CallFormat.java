@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads and writes a call as bytes: strings that each end with a zero byte. {@code docs/daemon.md} describes the protocol. */
+/** Reads and writes a call as bytes: strings that each end with a zero byte. {@code docs/operate/daemon.md} describes the protocol. */
 public final class CallFormat {
     /** Limit for a call. Arguments and variables of a command normally have a few hundred bytes. */
     public static final int MOST_BYTES = 1 << 20;

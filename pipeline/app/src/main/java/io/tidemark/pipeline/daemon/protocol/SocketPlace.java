@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory with the daemon's socket, its lock, and the time of its last start. The client program finds it by the same
- * rule, which {@code docs/daemon.md} describes. The rule uses the environment and the user database, but not the configuration
+ * rule, which {@code docs/operate/daemon.md} describes. The rule uses the environment and the user database, but not the configuration
  * file, so that the client need not read that.
  */
 public record SocketPlace(Path directory) {

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.daemon.protocol.CallHandler}, which gets a {@link
  * io.tidemark.pipeline.daemon.protocol.Call} and answers it.
  * This package only reads and writes messages; the work is done elsewhere.
- * Source: docs/daemon.md.
+ * Source: docs/operate/daemon.md.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon.protocol;

@@ -6,7 +6,7 @@
  * All steps after the second run in a child process: {@link io.tidemark.pipeline.daemon.schedule.ScheduledJob}.
  * Never stores its state on disk, because the repository shows what is missing. Never takes threads or memory from archiving.
  * {@code JobKind} lists the jobs; the others go the same way as backups.
- * Source: docs/schedules.md.
+ * Source: docs/operate/schedules.md.
  */
 @NullMarked
 package io.tidemark.pipeline.daemon.schedule;

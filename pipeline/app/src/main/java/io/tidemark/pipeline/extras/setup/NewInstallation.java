@@ -120,7 +120,7 @@ public final class NewInstallation {
                 || key.startsWith("keys.recipients.")) {
             throw new UsageError(
                     "setup cannot write --set " + key,
-                    "`tidemark config reference` lists the settings. For keys in a KMS, write the configuration yourself: docs/kms.md");
+                    "`tidemark config reference` lists the settings. For keys in a KMS, write the configuration yourself: docs/operate/kms.md");
         }
         set(key, assignment.substring(equals + 1));
     }

@@ -1,7 +1,7 @@
 /**
  * What {@code setup} finds and makes before any other command can run: the server on this host, keys, and the configuration.
  * Start with {@link io.tidemark.pipeline.extras.setup.NewInstallation}.
- * Source: docs/archive.md.
+ * Source: docs/start/archive.md.
  */
 @NullMarked
 package io.tidemark.pipeline.extras.setup;

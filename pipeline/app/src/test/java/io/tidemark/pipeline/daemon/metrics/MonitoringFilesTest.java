@@ -130,7 +130,7 @@ final class MonitoringFilesTest {
         assertThat(panels()).hasSizeGreaterThan(15).allSatisfy(MonitoringFilesTest::requireKnown);
     }
 
-    /** The table in docs/monitoring.md must list the figures with the same texts. */
+    /** The table in docs/operate/monitoring.md must list the figures with the same texts. */
     @Test
     void documentation_hasEachFigure() throws IOException {
         String table = Arrays.stream(Figure.values())
@@ -138,6 +138,6 @@ final class MonitoringFilesTest {
                         + figure.help() + " |")
                 .collect(Collectors.joining("\n"));
 
-        assertThat(Files.readString(ROOT.resolve("docs/monitoring.md"))).contains(table);
+        assertThat(Files.readString(ROOT.resolve("docs/operate/monitoring.md"))).contains(table);
     }
 }

@@ -4,7 +4,7 @@
  * from which the launcher answers the next calls without starting Java.
  * Two promises hold here: a batch never changes the answer of the call that runs it, and a receipt counts only for the same
  * command, while the files that it names are unchanged.
- * Source: docs/daemon.md; deploy/bin/tidemark.
+ * Source: docs/operate/daemon.md; deploy/bin/tidemark.
  */
 @NullMarked
 package io.tidemark.pipeline.archive.batch;

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Writes the declarations of {@link Settings} for people: as the page docs/configuration.md, and as a configuration file to
+ * Writes the declarations of {@link Settings} for people: as the page docs/reference/configuration.md, and as a configuration file to
  * start from.
  */
 public final class ConfigurationReference {
@@ -32,7 +32,7 @@ public final class ConfigurationReference {
 
     private ConfigurationReference() {}
 
-    /** Returns the text of docs/configuration.md. A test fails if the page differs from it. */
+    /** Returns the text of docs/reference/configuration.md. A test fails if the page differs from it. */
     public static String markdown() {
         StringBuilder text = new StringBuilder("""
                 # Configuration
@@ -133,7 +133,7 @@ public final class ConfigurationReference {
     public static String template() {
         StringBuilder text = new StringBuilder("""
                 # Tidemark's configuration: /etc/tidemark/tidemark.yaml, owned by root or by PostgreSQL's user, not writable by others.
-                # Every setting, with its default or an example; docs/configuration.md says more.
+                # Every setting, with its default or an example; docs/reference/configuration.md says more.
                 """);
         List<String> open = List.of();
         for (Setting<?> setting : Settings.ALL) {

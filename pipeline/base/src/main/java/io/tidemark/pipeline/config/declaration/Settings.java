@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The list of all settings. Each one is declared once, and reading, checking, {@code config show}, docs/configuration.md and
+ * The list of all settings. Each one is declared once, and reading, checking, {@code config show}, docs/reference/configuration.md and
  * the template all use this list.
  */
 public final class Settings {

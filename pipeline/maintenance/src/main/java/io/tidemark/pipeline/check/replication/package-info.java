@@ -1,7 +1,7 @@
 /**
  * Probes of replication slots, and of the receiver that streams WAL through one.
  * Start with {@link io.tidemark.pipeline.check.replication.SlotProbe}.
- * Source: docs/receive.md.
+ * Source: docs/operate/receive.md.
  */
 @NullMarked
 package io.tidemark.pipeline.check.replication;

@@ -4,7 +4,7 @@
  * for one key.
  * Flow: captures -> manifests, WAL by names and facts, unfinished WAL by its records -> AuditedSystem -> Destruction.
  * Never asks a key server, and changes nothing.
- * Source: docs/FORMAT.md; docs/pg_tde-files.md.
+ * Source: docs/FORMAT.md; docs/internals/pg_tde-files.md.
  */
 @NullMarked
 package io.tidemark.pipeline.inspect.keys;

@@ -4,7 +4,7 @@
  * io.tidemark.pipeline.inspect.timeline.RecoveryMap}.
  * Flow: Inventory -> runs of segments; with backups and history files -> what can be replayed; facts about WAL give the times -> RecoveryMap
  * -> text, JSON, HTML. Only reads, and mostly facts about WAL, not the WAL itself. It gives an overview; a restore makes its own plan.
- * docs/timeline.md describes the command.
+ * docs/recover/timeline.md describes the command.
  */
 @NullMarked
 package io.tidemark.pipeline.inspect.timeline;

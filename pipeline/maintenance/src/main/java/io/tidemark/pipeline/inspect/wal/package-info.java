@@ -2,7 +2,7 @@
  * Shows the records of one WAL segment, for {@code wal inspect}.
  * Start with {@link io.tidemark.pipeline.inspect.wal.LogSegment}, which gets a segment from a repository or a file.
  * Flow: LogSegment -> its records -> RecordFilter -> one line for each record, or RecordStatistics. Only reads. A segment that is stored
- * under pg_tde's encryption is reported, not decrypted. docs/wal.md describes the command.
+ * under pg_tde's encryption is reported, not decrypted. docs/recover/wal.md describes the command.
  */
 @NullMarked
 package io.tidemark.pipeline.inspect.wal;

@@ -5,7 +5,7 @@
  * Flow: complete backups, timelines, the time -> rules by number, by calendar and by time, the recovery window -> reasons for each backup,
  * parts of WAL.
  * Never removes anything itself, and always keeps the newest backup, whatever the clocks say.
- * Source: docs/schedules.md.
+ * Source: docs/operate/schedules.md.
  */
 @NullMarked
 package io.tidemark.pipeline.maintenance.retention;

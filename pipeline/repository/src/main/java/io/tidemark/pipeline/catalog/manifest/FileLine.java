@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes and reads the manifest line of a file without a tree of JSON values, because a backup may have millions of them. The fields
- * are in the order of docs/manifest.md.
+ * are in the order of docs/internals/manifest.md.
  */
 final class FileLine {
     private static final String START = "{\"line\":\"file\",\"path\":";

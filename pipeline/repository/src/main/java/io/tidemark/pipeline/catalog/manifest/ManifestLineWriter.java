@@ -15,7 +15,7 @@ import io.tidemark.pipeline.catalog.text.JsonLines;
 import io.tidemark.pipeline.catalog.text.UtcTime;
 import java.io.IOException;
 
-/** Writes a {@link ManifestLine} as a line of JSON, with the fields in the order of docs/manifest.md. */
+/** Writes a {@link ManifestLine} as a line of JSON, with the fields in the order of docs/internals/manifest.md. */
 public final class ManifestLineWriter {
     private ManifestLineWriter() {}
 

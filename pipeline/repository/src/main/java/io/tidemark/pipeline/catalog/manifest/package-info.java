@@ -3,7 +3,7 @@
  * Start with {@link ManifestLine}, which lists all lines of a manifest; {@link ManifestReader} reads them as a stream.
  * Flow: {@code StoredFile} -> layout reference -> {@link Layout} -> {@link ChunkReference} -> a range of a pack.
  * Never opens or stores an object: {@code SealedObjects} does that.
- * Source: docs/FORMAT.md and docs/manifest.md.
+ * Source: docs/FORMAT.md and docs/internals/manifest.md.
  */
 @NullMarked
 package io.tidemark.pipeline.catalog.manifest;

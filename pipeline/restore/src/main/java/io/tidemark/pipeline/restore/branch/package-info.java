@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.restore.branch.BranchChoice}.
  * Flow: segments with several contents -> BranchReading (which content continues which) -> WalBranches -> BranchDecision -> WalBranch, or a
  * question to the user.
- * Source: docs/branches.md.
+ * Source: docs/recover/branches.md.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.branch;

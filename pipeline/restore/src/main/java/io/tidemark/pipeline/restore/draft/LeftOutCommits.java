@@ -94,6 +94,6 @@ final class LeftOutCommits {
                         + last.timeline().number() + " committed last before the target's time: " + last + ".partial "
                         + sign,
                 "--timeline " + path.timeline().number() + " restores without these commits. Recovery does not read"
-                        + " a .partial file; docs/timeline.md says how to recover its rows"));
+                        + " a .partial file; docs/recover/timeline.md says how to recover its rows"));
     }
 }

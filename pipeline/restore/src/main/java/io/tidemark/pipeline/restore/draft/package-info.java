@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.restore.draft.RestorePlanner}.
  * Flow: SystemChoice -> ClusterReader -> RestorePlanner -> Draft -> DraftComparison, which finds the draft that reaches furthest.
  * Never writes.
- * Source: docs/restore.md.
+ * Source: docs/recover/restore.md.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.draft;

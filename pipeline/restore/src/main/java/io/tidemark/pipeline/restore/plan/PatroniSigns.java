@@ -40,7 +40,7 @@ public final class PatroniSigns {
         if (request.destination().lineage() == Destination.Lineage.SAME_CLUSTER && hasTarget(request) && in(plan)) {
             throw new RefusedForSafety(
                     "Patroni manages this cluster. If it starts the restored server, it removes the recovery target, and the server replays all WAL, also what was to be undone",
-                    "stop Patroni on all nodes and add --start, which reaches the target first; or let Patroni bootstrap the cluster with `tidemark patroni bootstrap`. docs/patroni.md has the steps of both");
+                    "stop Patroni on all nodes and add --start, which reaches the target first; or let Patroni bootstrap the cluster with `tidemark patroni bootstrap`. docs/platforms/patroni.md has the steps of both");
         }
     }
 
@@ -56,7 +56,7 @@ public final class PatroniSigns {
         return hasTarget(request) && in(request.destination(), survey)
                 ? Optional.of(
                         "this cluster is Patroni's: Patroni must not run on this directory before the server has reached the target,"
-                                + " because it would remove the target (docs/patroni.md)")
+                                + " because it would remove the target (docs/platforms/patroni.md)")
                 : Optional.empty();
     }
 }

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.restore.scratch.ScratchServer}; {@code ScratchPlace} removes it, even after kill -9.
  * Flow: ScratchPlace -> a restore -> ScratchServer -> Amcheck and SqlCheck, or TableExport.
  * Never lets the server listen on the network, or use a path of the origin.
- * Source: docs/rehearse.md.
+ * Source: docs/recover/rehearse.md.
  */
 @NullMarked
 package io.tidemark.pipeline.restore.scratch;

@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.restore.start.RecoveryWatch}; {@code ServerStart} is {@code restore --start}.
  * Flow: ServerPrograms -> ServerProcess -> RecoveryWatch -> the new timeline's history file -> ExpectedEnd -> Recovered.
  * Never takes a server that runs for one that has reached its target, and never relies on the words of its log for that.
- * Source: docs/rehearse.md; PostgreSQL 17, {@code StartupXLOG} (xlog.c) and {@code getRecoveryStopReason} (xlogrecovery.c).
+ * Source: docs/recover/rehearse.md; PostgreSQL 17, {@code StartupXLOG} (xlog.c) and {@code getRecoveryStopReason} (xlogrecovery.c).
  */
 @NullMarked
 package io.tidemark.pipeline.restore.start;

@@ -156,7 +156,7 @@ public record KeyPlan(
         return Optional.of(
                 "pg_tde.cipher is aes_256, but these principal keys have 128 bits, so pg_tde will warn clients: "
                         + String.join(", ", tooShort)
-                        + "; when the server accepts writes, create new principal keys there and set them, as docs/pg_tde.md shows");
+                        + "; when the server accepts writes, create new principal keys there and set them, as docs/operate/pg_tde.md shows");
     }
 
     /** Returns whether archive-get changes records of pg_tde for single databases or providers. */

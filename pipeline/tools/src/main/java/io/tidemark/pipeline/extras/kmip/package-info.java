@@ -4,7 +4,7 @@
  * server.
  * Flow: KeyLookup finds the key -> it is shown, activated, revoked or destroyed -> KeyLookup reads its new state.
  * Never prints a key. It writes one only into a new file that the user has named.
- * Source: KMIP 1.4 and 2.1 specifications; {@code docs/kmip-servers.md}.
+ * Source: KMIP 1.4 and 2.1 specifications; {@code docs/internals/kmip-servers.md}.
  */
 @NullMarked
 package io.tidemark.pipeline.extras.kmip;

@@ -82,7 +82,7 @@ final class ServerTranslation {
                     && !one.value().equals("basebackup")) {
                 target.remark(
                         new ToolSetting(one.place(), "", "create_replica_methods", ""),
-                        "makes new replicas from the old backups: keep it as long as you keep those, then use `tidemark patroni replica` (docs/patroni.md)");
+                        "makes new replicas from the old backups: keep it as long as you keep those, then use `tidemark patroni replica` (docs/platforms/patroni.md)");
             }
         }
         SettingList parameters = new SettingList(written.stream()

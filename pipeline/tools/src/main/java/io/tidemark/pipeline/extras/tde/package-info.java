@@ -5,7 +5,7 @@
  * used.
  * Flow: KeyDirectory -> bytes of a file -> cipher -> check of the plain content -> Destination.
  * Never takes data for plain because keys are missing, and never writes content that was not checked.
- * Source: docs/pg_tde-files.md.
+ * Source: docs/internals/pg_tde-files.md.
  */
 @NullMarked
 package io.tidemark.pipeline.extras.tde;
