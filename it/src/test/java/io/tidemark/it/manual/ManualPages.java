@@ -51,13 +51,13 @@ final class ManualPages {
         }
     }
 
-    /** Returns README.md and the pages in {@code docs}. The decisions are left out, because they contain no instructions. */
+    /** Returns README.md and the pages below {@code docs}. The decisions are left out, because they contain no instructions. */
     static List<String> pages() {
-        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
             return Stream.concat(
                             Stream.of("README.md"),
-                            files.map(file -> "docs/" + file.getFileName())
-                                    .filter(name -> name.endsWith(".md"))
+                            files.map(file -> ROOT.relativize(file).toString())
+                                    .filter(name -> name.endsWith(".md") && !name.startsWith("docs/decisions/"))
                                     .sorted())
                     .toList();
         } catch (IOException e) {

@@ -310,7 +310,7 @@ final class ArchitectureTest {
     void classesNamedInTheDocs_exist() throws IOException {
         Path docs = Path.of(System.getProperty("tidemark.root"), "docs");
         Set<String> unknown = new TreeSet<>();
-        for (String page : List.of("ARCHITECTURE.md", "subsystems.md")) {
+        for (String page : List.of("ARCHITECTURE.md", "internals/subsystems.md")) {
             Matcher names =
                     Pattern.compile("`((?:[a-z]+\\.)+[A-Z]\\w+)`").matcher(Files.readString(docs.resolve(page)));
             while (names.find()) {

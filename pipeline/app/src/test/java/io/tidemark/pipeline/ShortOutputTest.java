@@ -36,10 +36,10 @@ final class ShortOutputTest {
     @Test
     void backup_printsWhatTheManualShows() throws IOException {
         cluster.at("keys").archive("89");
-        assertThat(require("backup", "backup.md", cluster.backup())).hasSizeLessThanOrEqualTo(12);
+        assertThat(require("backup", "operate/backup.md", cluster.backup())).hasSizeLessThanOrEqualTo(12);
 
         Files.move(directory.resolve("repository"), directory.resolve("unmounted"));
-        require("backup-failing", "backup.md", cluster.run("backup", "--from-directory", cluster.data.toString()));
+        require("backup-failing", "operate/backup.md", cluster.run("backup", "--from-directory", cluster.data.toString()));
     }
 
     @Test
@@ -51,7 +51,7 @@ final class ShortOutputTest {
         assertThat(said).contains("note        the backup is of a stopped directory");
         require(
                 "restore",
-                "restore.md",
+                "recover/restore.md",
                 new Ended(
                         0,
                         said.replaceAll("(?m)^note.*\n", "")
@@ -92,7 +92,7 @@ final class ShortOutputTest {
         cluster.backup();
         cluster.at("crashed").archive("AB");
 
-        assertThat(require("info", "restore.md", cluster.must("info"))).hasSizeLessThanOrEqualTo(12);
+        assertThat(require("info", "recover/restore.md", cluster.must("info"))).hasSizeLessThanOrEqualTo(12);
         assertThat(cluster.must("info", "--verbose").said())
                 .startsWith("prod: OK, recoverable ")
                 .contains("keyset ", "timeline ");
@@ -111,8 +111,8 @@ final class ShortOutputTest {
                 Files.delete(file);
             }
         }
-        require("info-failing", "troubleshooting.md", cluster.must("info"));
-        require("restore-failing", "troubleshooting.md", restore());
+        require("info-failing", "recover/troubleshooting.md", cluster.must("info"));
+        require("restore-failing", "recover/troubleshooting.md", restore());
     }
 
     @Test
@@ -124,7 +124,7 @@ final class ShortOutputTest {
         // Warnings depend on the host, for example on its free space.
         require(
                 "check-failing",
-                "troubleshooting.md",
+                "recover/troubleshooting.md",
                 new Ended(ended.code(), ended.said().replaceAll("(?m)^WARN .*\n( +HINT: .*\n)?", "")));
     }
 

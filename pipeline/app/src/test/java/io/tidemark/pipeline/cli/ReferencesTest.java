@@ -48,7 +48,7 @@ final class ReferencesTest {
                 # Message codes
 
                 This page is generated from the code. A line of the log has a code, this text, and details such as the file and the
-                cause. Let scripts match the code, because the text may change. [Troubleshooting](troubleshooting.md) says what to do.
+                cause. Let scripts match the code, because the text may change. [Troubleshooting](../recover/troubleshooting.md) says what to do.
 
                 | code | level | text |
                 |---|---|---|
@@ -92,8 +92,8 @@ final class ReferencesTest {
 
     private static void requireCurrent(String name, String page) throws IOException {
         Files.writeString(TARGET.resolve(name), page);
-        assertThat(Files.readString(ROOT.resolve("docs").resolve(name)).equals(page))
-                .as("docs/%s is current; if it is not, run: cp pipeline/app/target/%s docs/", name, name)
+        assertThat(Files.readString(ROOT.resolve("docs/reference").resolve(name)).equals(page))
+                .as("docs/reference/%s is current; if it is not, run: cp pipeline/app/target/%s docs/reference/", name, name)
                 .isTrue();
     }
 }

@@ -50,7 +50,7 @@ public final class LimitSettings {
             "1",
             Disclosure.OPEN,
             "Zstandard's level, for backups and WAL. Level 3 takes up to twice the processor time of level 1. It does not make most tables smaller; long text and integer indexes do, by a tenth to a fifth"
-                    + " ([measured](decisions/0005-compression-level.md)).",
+                    + " ([measured](../decisions/0005-compression-level.md)).",
             "1");
 
     static final List<Setting<?>> ALL = List.of(MEMORY, WORKERS, UPLOAD, DOWNLOAD, COMPRESSION_LEVEL);

@@ -17,7 +17,7 @@ public final class SiteSettings {
             null,
             Disclosure.NOT_IN_ERRORS,
             "The HTTP proxy for S3, Azure, Google Cloud, their token services, Vault and notifications. KMIP, PostgreSQL and the credential"
-                    + " endpoints of instances and containers never use it. With it, variables such as `HTTPS_PROXY` have no effect. See [Proxies](proxies.md).",
+                    + " endpoints of instances and containers never use it. With it, variables such as `HTTPS_PROXY` have no effect. See [Proxies](../platforms/proxies.md).",
             "http://proxy.example.com:3128");
     public static final Setting<String> PROXY_USER = new Setting<>(
             "proxy.user",
@@ -48,7 +48,7 @@ public final class SiteSettings {
             null,
             Disclosure.NOT_IN_ERRORS,
             "Where the URL is to which the service posts a message when a problem begins, once a day while it lasts, and when it ends. Slack and"
-                    + " Mattermost show these messages. The URL is a secret, so it cannot be written here. See [Notifications](notifications.md).",
+                    + " Mattermost show these messages. The URL is a secret, so it cannot be written here. See [Notifications](../operate/notifications.md).",
             "file:/etc/tidemark/webhook.url");
     public static final Setting<Path> PROGRAM = new Setting<>(
             "notify.program",

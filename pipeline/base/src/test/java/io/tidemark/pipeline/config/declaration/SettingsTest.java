@@ -30,7 +30,7 @@ final class SettingsTest {
     /** If this fails, run {@code tidemark config reference > docs/reference/configuration.md}. */
     @Test
     void reference_inTheSourceTree_isWhatTheDeclarationsSay() throws IOException {
-        Path file = Path.of(System.getProperty("tidemark.root"), "docs", "configuration.md");
+        Path file = Path.of(System.getProperty("tidemark.root"), "docs/reference/configuration.md");
 
         assertThat(Files.readString(file)).isEqualTo(ConfigurationReference.markdown());
     }
