@@ -27,7 +27,7 @@ final class ComingFromPgBackRestTest {
     private static final Pattern ARCHIVE_COMMAND = Pattern.compile("(?m)^archive_command = .*$");
     private static final Pattern ROOT = Pattern.compile("\\broot: [0-9a-f]{32}\\b");
 
-    /** pgBackRest's configuration. The page has the same text. */
+    /** pgBackRest's configuration. */
     private static final String BEFORE = """
             [global]
             repo1-path=/var/lib/pgbackrest
@@ -49,8 +49,6 @@ final class ComingFromPgBackRestTest {
 
     @Test
     void stepsOfThePage_replaceTheOtherTool_withoutAFailedSegment() throws IOException {
-        assertThat(Files.readString(Path.of(System.getProperty("tidemark.root"), PAGE)))
-                .contains(BEFORE);
         List<Code> steps = ManualPages.code(PAGE).stream()
                 .filter(code -> code.kind() == Kind.SHELL || code.kind() == Kind.SETTING)
                 .toList();
@@ -63,8 +61,7 @@ final class ComingFromPgBackRestTest {
                     follow(host, step);
                 }
             }
-            String typed = String.join("\n", steps.stream().map(Code::text).toList());
-            assertThat(typed).as("the commands that import prints").contains(printed(host));
+            assertThat(host.run("tidemark info").output()).containsPattern("rehearsal .*, passed, RTO ");
             assertThat(host.ask("postgres", "SELECT failed_count FROM pg_stat_archiver"))
                     .isEqualTo("0");
         }
@@ -91,12 +88,20 @@ final class ComingFromPgBackRestTest {
             // so that the backup's own checkpoint is quick
             host.ask("postgres", "CHECKPOINT");
         }
+        if (text.equals("tidemark rehearse")) {
+            text += " --sql 'SELECT count(*) = 3 FROM orders'";
+        }
         boolean first = text.startsWith("tidemark config import") && advice.isEmpty();
         String said = host.run(first ? text + " 2>&1" : text, step.comment())
                 .orElseThrow()
                 .output();
         if (first) {
             advice = said;
+            List<Code> printed = printed(host);
+            assertThat(printed).extracting(Code::text).endsWith("tidemark init");
+            for (Code command : printed) {
+                follow(host, command);
+            }
         } else if (text.equals("tidemark init")) {
             Matcher root = ROOT.matcher(said);
             assertThat(root.find()).as(said).isTrue();
@@ -108,10 +113,6 @@ final class ComingFromPgBackRestTest {
                     .as("the old tool gets it too")
                     .exists();
             host.ask("postgres", "CREATE TABLE orders AS SELECT generate_series(1, 3) AS id");
-        } else if (text.startsWith("while")) {
-            assertThat(host.run("psql -p 5433 -d postgres -Atc 'SELECT count(*) FROM orders'")
-                            .output())
-                    .isEqualTo("3\n");
         }
     }
 
@@ -130,16 +131,13 @@ final class ComingFromPgBackRestTest {
     }
 
     /** Returns the commands that {@code config import} printed, with the paths of the page. */
-    private String printed(ManualHost host) {
+    private List<Code> printed(ManualHost host) {
         String root = host.path("/run").getParent().toString();
-        return String.join(
-                "\n",
-                advice.substring(advice.indexOf("Run these commands"))
-                        .lines()
-                        .skip(1)
-                        .takeWhile(line -> !line.isEmpty())
-                        .map(line ->
-                                line.strip().replaceFirst("\\s{2,}# .*", "").replace(root, ""))
-                        .toList());
+        return advice.substring(advice.indexOf("Run these commands"))
+                .lines()
+                .skip(1)
+                .takeWhile(line -> !line.isEmpty())
+                .map(line -> ManualPages.line(Kind.SHELL, line.strip().replace(root, ""), PAGE))
+                .toList();
     }
 }

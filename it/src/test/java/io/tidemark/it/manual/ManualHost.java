@@ -2,6 +2,7 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.Account;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
 final class ManualHost implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final Pattern OUR_PLACES = Pattern.compile("(?<![\\w./])/(etc|var|backup|srv|run)\\b");
+    private static final Pattern PORT_OF_A_COPY = Pattern.compile("(?<=(?:-p|--port) )543[34]\\b");
     private static final String DATA = "/var/lib/postgresql/17/main";
 
     /** Where the configuration of PostgreSQL is. */
@@ -43,6 +45,10 @@ final class ManualHost implements AutoCloseable {
     private final Programs programs;
     private final Programs asCaller;
     private final String user;
+
+    /** {@code restore --start} refuses a port that is in use, even if the server will only name its socket after it. */
+    private final String portOfCopies = Integer.toString(ChildServer.freePort());
+
     private boolean isNew;
 
     ManualHost(TestEnvironment environment, Layout layout) throws IOException {
@@ -93,10 +99,11 @@ final class ManualHost implements AutoCloseable {
         return isNew;
     }
 
-    /** Replaces paths of the manual by those of this machine. */
+    /** Replaces paths and ports of the manual by those of this machine. */
     String place(String text) {
+        String withPort = PORT_OF_A_COPY.matcher(text).replaceAll(portOfCopies);
         return OUR_PLACES
-                .matcher(text.replace("/usr/bin/tidemark", launcher.toString()))
+                .matcher(withPort.replace("/usr/bin/tidemark", launcher.toString()))
                 .replaceAll(root + "/$1");
     }
 
@@ -108,6 +115,8 @@ final class ManualHost implements AutoCloseable {
     void createCluster() throws IOException {
         run("mkdir -p /var/lib/postgresql/17 && initdb -k -N -A trust -D " + DATA);
         run("echo \"checkpoint_timeout = 30s\" >> " + DATA + "/postgresql.conf");
+        // `restore --start` does not call this host's pg_ctl. In both layouts, copies get this file from the backup.
+        write(DATA + "/postgresql.auto.conf", "listen_addresses = ''\nunix_socket_directories = '/var/run/postgresql'\n");
         if (layout == Layout.DEBIAN) {
             run("mkdir -p /etc/postgresql/17/main && mv " + DATA + "/*.conf /etc/postgresql/17/main"
                     + " && mv /etc/postgresql/17/main/postgresql.auto.conf " + DATA);

@@ -101,7 +101,8 @@ final class ManualPages {
         }
     }
 
-    private static Code line(Kind kind, String line, String place) {
+    /** Splits a line into its code and its comment. */
+    static Code line(Kind kind, String line, String place) {
         Matcher commented = COMMENTED.matcher(line);
         return commented.matches()
                 ? new Code(kind, commented.group(1), commented.group(2), place)

@@ -156,6 +156,13 @@ final class ManualTest {
         } else if (command.startsWith("tidemark restore --to /srv/copy")) {
             dropOrders(host);
             archiveEverything(host);
+        } else if (command.startsWith("cp /run/safe/recovery.key.pub")) {
+            // The page links to the step that makes a repository key.
+            host.run(ManualPages.code("docs/start/archive.md").stream()
+                    .map(Code::text)
+                    .filter(text -> text.contains("> /etc/tidemark/box.key"))
+                    .findFirst()
+                    .orElseThrow());
         } else if (command.startsWith("tidemark restore --to /srv/some")) {
             moment = now(host);
             host.ask("archive", "CREATE TABLE later AS SELECT 1");
