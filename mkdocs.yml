@@ -1,0 +1,108 @@
+# The manual as a site with search. .ci/manual builds it.
+site_name: Tidemark
+site_dir: target/manual
+use_directory_urls: false
+strict: true
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+hooks:
+  - .ci/manual_hooks.py
+
+# The other pages directly below docs only point from an old path to the new one.
+exclude_docs: |
+  /*.md
+  !/index.md
+  !/ARCHITECTURE.md
+  !/FORMAT.md
+
+theme:
+  name: material
+  # The theme would load its fonts from another host.
+  font: false
+  features:
+    - content.code.copy
+    - navigation.footer
+    - search.highlight
+  palette:
+    - { media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey }
+    - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey }
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # Headings get the same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+
+nav:
+  - Overview: index.md
+  - Start:
+      - Install: start/install.md
+      - start/setup.md
+      - start/archive.md
+      - pg_tde with a KMS: start/pg_tde-with-a-kms.md
+      - Coming from another tool: start/coming-from.md
+  - Operate:
+      - operate/backup.md
+      - operate/schedules.md
+      - Retention: operate/expiry.md
+      - operate/receive.md
+      - operate/repositories.md
+      - operate/notifications.md
+      - operate/monitoring.md
+      - operate/verify.md
+      - operate/daemon.md
+      - operate/keys.md
+      - operate/kms.md
+      - operate/pg_tde.md
+      - operate/sizing.md
+      - operate/switchover.md
+      - Major upgrades: operate/upgrades.md
+  - Recover:
+      - recover/on-call.md
+      - recover/troubleshooting.md
+      - Restore: recover/restore.md
+      - Rehearse and extract: recover/rehearse.md
+      - recover/undo.md
+      - Copies and standbys: recover/copies.md
+      - recover/disaster-recovery.md
+      - recover/server-configuration.md
+      - The old cluster: recover/old-cluster.md
+      - recover/wal.md
+      - Timelines: recover/timeline.md
+      - Conflicting WAL: recover/branches.md
+  - Platforms:
+      - platforms/buckets.md
+      - platforms/azure.md
+      - platforms/google-cloud.md
+      - platforms/sftp.md
+      - platforms/proxies.md
+      - platforms/patroni.md
+      - platforms/kubernetes.md
+      - platforms/ansible.md
+  - Reference:
+      - reference/commands.md
+      - reference/configuration.md
+      - reference/messages.md
+      - reference/exit-codes.md
+      - reference/tested.md
+  - Internals:
+      - ARCHITECTURE.md
+      - internals/subsystems.md
+      - The repository format: FORMAT.md
+      - The manifest: internals/manifest.md
+      - pg_tde's files: internals/pg_tde-files.md
+      - KMIP servers: internals/kmip-servers.md
+      - Decisions:
+          - decisions/0001-threat-model.md
+          - decisions/0002-dependencies.md
+          - decisions/0003-checks.md
+          - decisions/0004-postgres-client.md
+          - 5. Compression level: decisions/0005-compression-level.md
+          - 6. Incremental backups: decisions/0006-incremental-backups.md
+          - decisions/0007-java-start.md
+          - decisions/0008-sftp.md
