@@ -124,7 +124,7 @@ final class ShortOutputTest {
         // Warnings depend on the host, for example on its free space.
         require(
                 "check-failing",
-                "recover/troubleshooting.md",
+                "recover/on-call.md",
                 new Ended(ended.code(), ended.said().replaceAll("(?m)^WARN .*\n( +HINT: .*\n)?", "")));
     }
 

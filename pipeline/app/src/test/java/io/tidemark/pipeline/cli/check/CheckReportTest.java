@@ -142,6 +142,6 @@ final class CheckReportTest {
 
     @Test
     void healthyCheck_printsWhatTheManualShows() throws IOException {
-        ExpectedOutput.require("check", "recover/troubleshooting.md", report(OK).verdict() + "\n");
+        ExpectedOutput.require("check", "recover/on-call.md", report(OK).verdict() + "\n");
     }
 }
