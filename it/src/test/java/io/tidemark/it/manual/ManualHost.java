@@ -116,7 +116,9 @@ final class ManualHost implements AutoCloseable {
         run("mkdir -p /var/lib/postgresql/17 && initdb -k -N -A trust -D " + DATA);
         run("echo \"checkpoint_timeout = 30s\" >> " + DATA + "/postgresql.conf");
         // `restore --start` does not call this host's pg_ctl. In both layouts, copies get this file from the backup.
-        write(DATA + "/postgresql.auto.conf", "listen_addresses = ''\nunix_socket_directories = '/var/run/postgresql'\n");
+        write(
+                DATA + "/postgresql.auto.conf",
+                "listen_addresses = ''\nunix_socket_directories = '/var/run/postgresql'\n");
         if (layout == Layout.DEBIAN) {
             run("mkdir -p /etc/postgresql/17/main && mv " + DATA + "/*.conf /etc/postgresql/17/main"
                     + " && mv /etc/postgresql/17/main/postgresql.auto.conf " + DATA);

@@ -88,7 +88,9 @@ final class ManualLinksTest {
     private static boolean leadsSomewhere(Path page, String link) {
         String[] parts = link.split("#", 2);
         Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]).normalize();
-        return Files.exists(target) && !isPointer(target) && (parts.length == 1 || anchors(target).contains(parts[1]));
+        return Files.exists(target)
+                && !isPointer(target)
+                && (parts.length == 1 || anchors(target).contains(parts[1]));
     }
 
     @Test

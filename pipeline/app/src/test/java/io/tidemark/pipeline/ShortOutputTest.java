@@ -39,7 +39,10 @@ final class ShortOutputTest {
         assertThat(require("backup", "operate/backup.md", cluster.backup())).hasSizeLessThanOrEqualTo(12);
 
         Files.move(directory.resolve("repository"), directory.resolve("unmounted"));
-        require("backup-failing", "operate/backup.md", cluster.run("backup", "--from-directory", cluster.data.toString()));
+        require(
+                "backup-failing",
+                "operate/backup.md",
+                cluster.run("backup", "--from-directory", cluster.data.toString()));
     }
 
     @Test

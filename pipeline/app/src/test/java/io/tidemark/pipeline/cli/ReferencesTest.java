@@ -92,8 +92,11 @@ final class ReferencesTest {
 
     private static void requireCurrent(String name, String page) throws IOException {
         Files.writeString(TARGET.resolve(name), page);
-        assertThat(Files.readString(ROOT.resolve("docs/reference").resolve(name)).equals(page))
-                .as("docs/reference/%s is current; if it is not, run: cp pipeline/app/target/%s docs/reference/", name, name)
+        assertThat(Files.readString(ROOT.resolve("docs/reference").resolve(name))
+                        .equals(page))
+                .as(
+                        "docs/reference/%s is current; if it is not, run: cp pipeline/app/target/%s docs/reference/",
+                        name, name)
                 .isTrue();
     }
 }

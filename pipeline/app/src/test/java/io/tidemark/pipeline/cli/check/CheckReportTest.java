@@ -78,7 +78,8 @@ final class CheckReportTest {
 
     @Test
     void orderOfExitCodes_isTheDocumentedOne() throws IOException {
-        String documented = Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/reference/exit-codes.md"));
+        String documented =
+                Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/reference/exit-codes.md"));
 
         assertThat(documented)
                 .contains(String.join(
