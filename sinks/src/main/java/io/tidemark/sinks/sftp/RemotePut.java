@@ -10,8 +10,10 @@ import io.tidemark.sinks.PutOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -31,6 +33,7 @@ final class RemotePut {
     private final String temporary;
     private final ObjectBody body;
     private final AtomicLong written = new AtomicLong();
+    private @Nullable CompletableFuture<Answer> removal;
 
     RemotePut(RemoteRoot root, ObjectName name, String random, ObjectBody body) {
         this.root = root;
@@ -42,18 +45,19 @@ final class RemotePut {
     /** Stores the object. However this ends, the temporary file is removed, unless the connection is lost. */
     Mono<PutOutcome> run() {
         root.requireExtensions();
-        Mono<PutOutcome> linked = Mono.usingWhen(
+        Mono<PutOutcome> stored = Mono.usingWhen(
                 Mono.fromSupplier(() -> new RemoteFile(root.channel(), Request.create(temporary))),
                 file -> file.opened()
                         .flatMap(answer -> answer instanceof Answer.Handle handle
                                 ? fill(file, handle)
                                 : root.<Void>failedWrite(answer, "create", temporary))
-                        .then(Mono.defer(() -> root.makeDirectory(RemoteRoot.parent(name))))
-                        .then(Mono.defer(this::link)),
-                this::discard);
-        return root.makeDirectory(RemoteRoot.TEMPORARY)
-                .then(linked)
-                .flatMap(outcome -> root.synchronise(toSynchronise(outcome)).thenReturn(outcome));
+                        .then(Mono.defer(this::link))
+                        .flatMap(outcome -> {
+                            var unused = removed(file);
+                            return root.synchronise(toSynchronise(outcome)).thenReturn(outcome);
+                        }),
+                file -> Mono.fromFuture(removed(file), /* suppressCancel= */ true));
+        return root.makeDirectory(RemoteRoot.TEMPORARY).then(stored);
     }
 
     private Mono<Void> fill(RemoteFile file, Answer.Handle handle) {
@@ -68,14 +72,19 @@ final class RemotePut {
         return refusal.flatMap(answer -> root.<Void>failedWrite(answer, "write", temporary))
                 .then(Mono.defer(() -> {
                     requireAnnouncedLength();
-                    return done(root.channel().ask(Request.fsync(handle)), "fsync");
-                }))
-                .then(done(Mono.fromFuture(file::close, /* suppressCancel= */ true), "close"));
+                    // These three steps share a round trip. The server keeps the order of the requests for one file.
+                    CompletableFuture<Answer> synchronised = root.channel().send(Request.fsync(handle));
+                    CompletableFuture<Answer> closed = file.close();
+                    return root.makeDirectory(RemoteRoot.parent(name))
+                            .then(done(synchronised, "fsync"))
+                            .then(done(closed, "close"));
+                }));
     }
 
-    private Mono<Void> done(Mono<Answer> request, String attempt) {
-        return request.flatMap(
-                answer -> answer.is(Answer.Status.OK) ? Mono.empty() : root.failedWrite(answer, attempt, temporary));
+    private Mono<Void> done(CompletableFuture<Answer> request, String attempt) {
+        return Mono.fromFuture(request, /* suppressCancel= */ true)
+                .flatMap(answer ->
+                        answer.is(Answer.Status.OK) ? Mono.empty() : root.failedWrite(answer, attempt, temporary));
     }
 
     /** @param buffer given */
@@ -128,9 +137,11 @@ final class RemotePut {
         return paths;
     }
 
-    /** If this fails, the file stays as a leftover. */
-    private Mono<Answer> discard(RemoteFile file) {
-        return Mono.fromFuture(file::close, /* suppressCancel= */ true)
-                .then(root.channel().ask(Request.remove(temporary)));
+    /** Removes the temporary file once, however often this is called. If that fails, the file stays as a leftover. */
+    private synchronized CompletableFuture<Answer> removed(RemoteFile file) {
+        if (removal == null) {
+            removal = file.close().thenCompose(closed -> root.channel().send(Request.remove(temporary)));
+        }
+        return removal;
     }
 }

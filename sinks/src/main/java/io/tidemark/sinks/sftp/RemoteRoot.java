@@ -104,14 +104,27 @@ record RemoteRoot(SftpChannel channel, String server, String path) {
 
     /** Creates a directory and those above it, unless they exist. The root itself is never created. */
     Mono<Void> makeDirectory(String name) {
-        // If another writer was faster, the request fails and the directory is there.
-        Mono<Answer.Attributes> made = Mono.defer(() -> makeDirectory(parent(name))
-                .then(channel.ask(Request.makeDirectory(file(name))))
-                .flatMap(answer -> attributes(name).switchIfEmpty(failedWrite(answer, "create", file(name)))));
         return attributes(name)
-                .switchIfEmpty(made)
+                .switchIfEmpty(Mono.defer(() -> madeAtOnce(name)))
+                .switchIfEmpty(Mono.defer(() -> madeAfterParent(name)))
                 .doOnNext(found -> requireDirectory(name, found))
                 .then();
+    }
+
+    /** Asks for all directories on the way in one round trip. The requests for those that exist fail, so the answers say nothing. */
+    private Mono<Answer.Attributes> madeAtOnce(String name) {
+        return channel.askAll(way(name).stream()
+                        .map(this::file)
+                        .map(Request::makeDirectory)
+                        .toList())
+                .then(Mono.defer(() -> attributes(name)));
+    }
+
+    /** Finds the directory that cannot be made, and why. If another writer was faster, the request fails and the directory is there. */
+    private Mono<Answer.Attributes> madeAfterParent(String name) {
+        return makeDirectory(parent(name))
+                .then(channel.ask(Request.makeDirectory(file(name))))
+                .flatMap(answer -> attributes(name).switchIfEmpty(failedWrite(answer, "create", file(name))));
     }
 
     /** Makes files or directories durable, all at once. OpenSSH opens a directory like a file, and can then synchronise it. */
