@@ -30,13 +30,19 @@ theme:
     - { media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey }
     - { media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey }
 
+extra_css:
+  - site.css
+
+plugins:
+  # Punctuation ends a word too, so that a search finds the parts of a setting's name.
+  - search:
+      separator: '[\s\-,.:;=/()"]+'
+
 markdown_extensions:
   - pymdownx.highlight
   - pymdownx.superfences
   - toc:
       permalink: true
-      # Headings get the same anchors as on GitHub.
-      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
 
 nav:
   - Overview: index.md

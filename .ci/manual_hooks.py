@@ -6,6 +6,8 @@ that file. So the site needs no address of the repository, and MkDocs checks the
 
 import os
 import re
+from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -48,7 +50,8 @@ def on_files(files: Files, config: Any) -> Files:
     return files
 
 
-def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
+def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
+    config.mdx_configs["toc"]["slugify"] = anchors_of_github()
     source = Path(page.file.abs_src_path).resolve()
     directory = os.path.dirname(page.file.src_uri) or "."
 
@@ -58,6 +61,18 @@ def on_page_markdown(markdown: str, page: Any, **_: Any) -> str:
         return os.path.relpath(place_in_site(target), directory) if target else match[0]
 
     return TABLE_ROW.sub(without_escapes_in_code, CODE_OR_LINK.sub(replacement, markdown))
+
+
+def anchors_of_github() -> Callable[[str, str], str]:
+    """Returns a function that names the headings of one page as GitHub does, so that a link works in both places."""
+    seen: Counter[str] = Counter()
+
+    def anchor(heading: str, separator: str) -> str:
+        name = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", separator)
+        seen[name] += 1
+        return name if seen[name] == 1 else f"{name}-{seen[name] - 1}"
+
+    return anchor
 
 
 def without_escapes_in_code(row: re.Match[str]) -> str:

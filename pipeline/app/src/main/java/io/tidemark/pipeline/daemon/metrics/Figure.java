@@ -100,7 +100,7 @@ enum Figure {
     LAST_BACKUP("tidemark_backup_last_timestamp_seconds", "when the newest of these ended", "cluster", "repository"),
     BACKUP_MAX_AGE(
             "tidemark_backup_max_age_seconds",
-            "how old the newest of these may be: cluster.<name>.backup.max-age, or what the schedule says",
+            "how old the newest of these may be: the cluster's backup.max-age, or what the schedule says",
             "cluster"),
     RECOVERABLE_FROM(
             "tidemark_recoverable_from_timestamp_seconds",
