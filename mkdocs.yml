@@ -32,6 +32,8 @@ theme:
 
 extra_css:
   - site.css
+extra_javascript:
+  - site.js
 
 plugins:
   # Punctuation ends a word too, so that a search finds the parts of a setting's name.

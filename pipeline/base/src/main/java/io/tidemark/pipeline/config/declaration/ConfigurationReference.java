@@ -72,10 +72,15 @@ public final class ConfigurationReference {
         return text.toString();
     }
 
+    /** Outside of code, Markdown takes {@code <name>} for an HTML tag and hides it. */
+    private static String placeholdersAsCode(String text) {
+        return text.replaceAll("(?<=\\s)([\\w./-]*<\\w+>(?:[\\w./<>-]*[\\w>])?)(?=[^`]*(?:`[^`]*`[^`]*)*$)", "`$1`");
+    }
+
     private static void describe(Setting<?> setting, StringBuilder text) {
         String key = readable(setting.pattern());
         text.append("\n### `").append(key).append("`\n\n");
-        text.append(setting.documentation()).append("\n\n");
+        text.append(placeholdersAsCode(setting.documentation())).append("\n\n");
         text.append("- Value: ").append(setting.type().expected()).append("\n");
         String byDefault = setting.byDefault();
         text.append("- Default: ")
