@@ -119,6 +119,8 @@ case $verb in
 esac
 # By default the C library keeps the memory that the compression library has released, separately for each thread.
 [ "$verb" != daemon ] && [ "$verb" != receive ] || export MALLOC_ARENA_MAX=2
+# Java moves the class data to a random address, and so copies most of it. Only the processes that stay and listen keep that protection.
+[ "$verb" = daemon ] || [ "$verb" = receive ] || options="$options -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
 # Processes that hold keys must not write their memory to a dump.
 options="$options -XX:-HeapDumpOnOutOfMemoryError -XX:ErrorFile=/dev/null -XX:-CreateCoredumpOnCrash -XX:+CrashOnOutOfMemoryError"
 # shellcheck disable=SC3045 # dash, bash and busybox support it; in other shells it fails silently

@@ -54,6 +54,8 @@ public final class Main {
         System.setProperty("io.netty.jfr.enabled", "false");
         // picocli would load the classes of all types that it can convert. No option has one of these.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        // picocli would also search all jars for Groovy.
+        System.setProperty("picocli.disable.closures", "true");
         System.exit(new Main(args, Console.standard(System.getenv(), Verbosity.NORMAL)).run());
     }
 
