@@ -1,6 +1,7 @@
 package io.tidemark.it.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,16 +55,31 @@ final class LoadedClassesTest {
         assertThat(loaded).hasSizeLessThan(5200);
     }
 
+    /** Java leaves picocli out of the class data without a word if the list of classes makes it link them. */
+    @Test
+    void picocli_comesFromTheClassData() throws IOException, InterruptedException {
+        List<String> lines = logOfLoading("backup", "--help");
+        assumeTrue(
+                lines.contains("io.tidemark.pipeline.Main source: shared objects file"),
+                "this build has no class data");
+
+        assertThat(lines).contains("picocli.CommandLine source: shared objects file");
+    }
+
     private List<String> loaded(String... arguments) throws IOException, InterruptedException {
+        List<String> names = logOfLoading(arguments).stream()
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+        assertThat(names).contains("io.tidemark.pipeline.Main");
+        return names;
+    }
+
+    private List<String> logOfLoading(String... arguments) throws IOException, InterruptedException {
         Path log = scratch.resolve("classes");
         Launch.Ended ended = Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), arguments)
                 .with("TIDEMARK_JAVA_OPTS", "-Xlog:class+load:file=" + log + ":none")
                 .run();
         assertThat(ended.code()).as(ended.said()).isZero();
-        List<String> names = Files.readAllLines(log).stream()
-                .map(line -> line.split(" ", 2)[0])
-                .toList();
-        assertThat(names).contains("io.tidemark.pipeline.Main");
-        return names;
+        return Files.readAllLines(log);
     }
 }
