@@ -36,6 +36,11 @@ final class SettingsTest {
     }
 
     @Test
+    void reference_hasPlaceholdersOnlyInCode_whereMarkdownShowsThem() {
+        assertThat(ConfigurationReference.markdown().replaceAll("`[^`]*`", "")).doesNotContainPattern("<\\w+>");
+    }
+
+    @Test
     void nodeName_byDefault_isTheHostAndADigestOfTheRealPath() {
         String node = NodeName.of("DB-1.example.com", Path.of("/var/lib/postgresql/17/main"));
 
