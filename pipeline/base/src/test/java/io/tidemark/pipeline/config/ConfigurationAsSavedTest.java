@@ -272,7 +272,8 @@ final class ConfigurationAsSavedTest {
         assertThat(examples).hasSameSizeAs(Settings.ALL);
         for (String example : examples) {
             String[] parts = example.split("`", -1);
-            String assignment = parts[1].substring("--set ".length());
+            // SettingsTest gives the quotes to a real shell.
+            String assignment = parts[1].substring("--set ".length()).replaceAll("^'(.*)'$", "$1");
             String key = assignment.substring(0, assignment.indexOf('='));
             String value = assignment.substring(assignment.indexOf('=') + 1);
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.config.declaration;
 
+import io.tidemark.pipeline.host.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -82,9 +83,7 @@ public final class ConfigurationReference {
                 .append(byDefault == null ? "none" : "`" + byDefault + "`")
                 .append("\n");
         text.append("- Example: `--set ")
-                .append(exampleKey(setting))
-                .append("=")
-                .append(setting.example())
+                .append(ShellWord.of(exampleKey(setting) + "=" + setting.example()))
                 .append("`, `")
                 .append(variable(exampleKey(setting)))
                 .append("`\n");

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.pipeline.config.NearestWord;
 import io.tidemark.pipeline.config.NodeName;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SettingsTest {
+    @TempDir
+    private Path directory;
 
     @Test
     void defaultsAndExamples_areOfTheirSettingsType() {
@@ -33,6 +38,31 @@ final class SettingsTest {
         Path file = Path.of(System.getProperty("tidemark.root"), "docs/reference/configuration.md");
 
         assertThat(Files.readString(file)).isEqualTo(ConfigurationReference.markdown());
+    }
+
+    @Test
+    void examplesInTheReference_reachTheProgramThroughAShell_asOneSettingWithItsValue()
+            throws IOException, InterruptedException {
+        List<String> examples = Pattern.compile("(?m)^- Example: `(--set [^`]*)`")
+                .matcher(ConfigurationReference.markdown())
+                .results()
+                .map(example -> example.group(1))
+                .toList();
+        assertThat(examples).hasSameSizeAs(Settings.ALL);
+
+        for (int i = 0; i < examples.size(); i++) {
+            Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + examples.get(i))
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String words = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+            assertThat(words)
+                    .as(examples.get(i))
+                    .matches("--set\n[a-z0-9_.-]+="
+                            + Pattern.quote(Settings.ALL.get(i).example()) + "\n");
+            assertThat(shell.waitFor()).isZero();
+        }
     }
 
     @Test
