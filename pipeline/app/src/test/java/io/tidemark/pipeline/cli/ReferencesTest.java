@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.event.EventKind;
+import io.tidemark.pipeline.event.Severity;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Help.Ansi;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Makes the references of commands and of message codes from the code, and compares the manual with them. */
 final class ReferencesTest {
     private static final Path ROOT = Path.of(System.getProperty("tidemark.root"));
+    private static final String ADVICE = "pipeline/app/src/test/resources/messages/advice.txt";
     private static final String CLASSES = "/target/classes/";
     private static final Path TARGET = ROOT.resolve("pipeline/app/target");
 
@@ -48,16 +51,38 @@ final class ReferencesTest {
                 # Message codes
 
                 This page is generated from the code. A line of the log has a code, this text, and details such as the file and the
-                cause. Let scripts match the code, because the text may change. [Troubleshooting](../recover/troubleshooting.md) says what to do.
+                cause. Let scripts match the code, because the text may change. [Troubleshooting](../recover/troubleshooting.md) begins
+                with the symptoms instead.
 
-                | code | level | text |
-                |---|---|---|
+                | code | level | text | what to do |
+                |---|---|---|---|
                 """);
+        Map<String, String> advice = advice();
         eventKinds()
                 .forEach((code, kind) -> page.append(
                         "| `" + code + "` | " + kind.severity().name().toLowerCase(Locale.ROOT) + " | "
-                                + kind.message().replace("|", "\\|").replace("<", "\\<") + " |\n"));
+                                + kind.message().replace("|", "\\|").replace("<", "\\<") + " | "
+                                + advice.getOrDefault(code, "") + " |\n"));
         requireCurrent("messages.md", page.toString());
+    }
+
+    @Test
+    void everyWarningAndError_saysWhatToDo() throws Exception {
+        List<String> codes = eventKinds().values().stream()
+                .filter(kind -> kind.severity() == Severity.WARN || kind.severity() == Severity.ERROR)
+                .map(EventKind::code)
+                .toList();
+
+        assertThat(advice().keySet()).as("the codes in " + ADVICE).containsExactlyInAnyOrderElementsOf(codes);
+        assertThat(advice().values()).allMatch(text -> text.matches("[A-Z\\[][^|]+\\."), "is whole sentences");
+    }
+
+    /** Returns what to do, by code. */
+    private static Map<String, String> advice() throws IOException {
+        return Files.readAllLines(ROOT.resolve(ADVICE)).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1]));
     }
 
     private static Map<String, EventKind> eventKinds() throws IOException, ReflectiveOperationException {
