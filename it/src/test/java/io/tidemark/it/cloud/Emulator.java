@@ -46,6 +46,8 @@ record Emulator(URI endpoint, Runnable end) implements AutoCloseable {
                         "--blobPort",
                         port,
                         "--inMemoryPersistence",
+                        // Otherwise Azurite takes the first part of a remote engine's host name for the account.
+                        "--disableProductStyleUrl",
                         "--disableTelemetry",
                         "--silent"),
                 Map.of("AZURITE_ACCOUNTS", CloudClient.ACCOUNT + ":" + AZURE_KEY),

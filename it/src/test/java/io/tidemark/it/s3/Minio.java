@@ -19,7 +19,10 @@ import org.testcontainers.utility.DockerImageName;
 /** A MinIO server, as a process if the program can be installed, otherwise in a container. */
 public final class Minio implements S3Server, AutoCloseable {
     private static final CondaProgram PROGRAM = new CondaProgram("minio", "minio-server=2025.01.20.14.49.07");
-    private static final DockerImageName IMAGE = DockerImageName.parse("minio/minio:RELEASE.2025-09-07T16-13-09Z");
+    /** MinIO has removed its images from Docker Hub. */
+    private static final DockerImageName IMAGE =
+            DockerImageName.parse("quay.io/minio/minio:RELEASE.2025-09-07T16-13-09Z");
+
     private static final Identity OWNER = new Identity("tidemark-owner", "owner-secret-of-a-test");
     private static final Map<String, String> ENVIRONMENT =
             Map.of("MINIO_ROOT_USER", OWNER.accessKey(), "MINIO_ROOT_PASSWORD", OWNER.secretKey());
