@@ -5,7 +5,7 @@
 
   <groupId>io.tidemark</groupId>
   <artifactId>tidemark</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>Continuous backup for PostgreSQL, native to pg_tde</description>
@@ -31,7 +31,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-27T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
 
     <aws.version>2.57.8</aws.version>
     <azure-blob.version>12.37.2</azure-blob.version>
@@ -644,6 +644,11 @@
           <version>3.6.1</version>
         </plugin>
         <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.1</version>
+        </plugin>
+        <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
           <version>0.8.15</version>
@@ -906,11 +911,84 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Ppackages -DskipTests package: what users install, in deploy/packages/target -->
+      <!-- mvn -Ppackages -DskipTests package: what users install, in deploy/packages/target/release -->
       <id>packages</id>
       <modules>
         <module>deploy/packages</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- The build says at its start if the tests cannot run on this system. -->
+      <id>tests-on-unix</id>
+      <activation>
+        <os>
+          <family>unix</family>
+        </os>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>testable</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/deploy/build/testable</executable>
+                  <arguments>
+                    <argument>maven.test.skip=${maven.test.skip}</argument>
+                    <argument>skipITs=${skipITs}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>tests-on-windows</id>
+      <activation>
+        <os>
+          <family>windows</family>
+        </os>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>testable</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <rules>
+                    <requireOS>
+                      <name>linux</name>
+                      <message>the tests need Linux, and this system is Windows: run them in WSL or in a virtual machine</message>
+                    </requireOS>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>newer-javac</id>

@@ -20,6 +20,15 @@ show_progress() {
     done
     return 1
 }
+# The demo brings a PostgreSQL for one kind of system. On another one it ends here, before a build that takes minutes.
+case "$verb: $* " in
+    demo:*' --help '* | demo:*' -h '*) ;;
+    demo:*)
+        system=$(uname -sm)
+        case $(ldd --version 2>&1) in *musl*) system="$system with musl" ;; esac
+        [ "$system" = 'Linux x86_64' ] || give_up 3 "the demo's PostgreSQL needs Linux x86_64 with the GNU C library, and this system is $system"
+        ;;
+esac
 # Only the demo builds the source tree, and it says so.
 if [ "$verb" = demo ] && [ -f "$bin/../../pom.xml" ] && [ ! -d "$lib/../demo" ]; then
     command -v mvn >/dev/null || give_up 2 "this source tree is not built, and there is no mvn in PATH to build it with"

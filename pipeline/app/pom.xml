@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.tidemark</groupId>
     <artifactId>pipeline-modules</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>pipeline</artifactId>
   <name>Tidemark: the program</name>
@@ -15,6 +15,7 @@
     <cloud.groups>com.azure,com.fasterxml.jackson,com.google.api,com.google.auth,com.google.guava,com.google.http-client,com.google.oauth-client,io.grpc,io.opencensus,org.apache.sshd,net.java.dev.jna</cloud.groups>
     <!-- The installed product: lib/ has the jars, and share/man the manual pages. The launcher looks for it here. -->
     <product>${project.parent.basedir}/target/tidemark</product>
+    <tree>${project.basedir}/../..</tree>
   </properties>
   <dependencies>
     <dependency>
@@ -279,13 +280,53 @@
               <outputDirectory>${product}/demo</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>list-of-jars</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/jars.txt</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
-      <!-- The program itself writes its manual pages, from the text of its help. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <!-- The commit is in this module's jar, because each module above the one that has it is compiled again after a commit. -->
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${tree}/deploy/build/commit</executable>
+              <arguments>
+                <argument>${tree}</argument>
+                <argument>${project.build.outputDirectory}/io/tidemark/pipeline/engine/commit.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>prune</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${tree}/deploy/build/prune</executable>
+              <arguments>
+                <argument>${product}</argument>
+                <argument>${project.build.directory}/jars.txt</argument>
+                <argument>${project.build.finalName}.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- The program itself writes its manual pages, from the text of its help. -->
           <execution>
             <id>man-pages</id>
             <phase>package</phase>
@@ -307,4 +348,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The bill of materials has the libraries of the program and of the demo. deploy/packages/finish adds the Java runtime. -->
+      <id>packages</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.tidemark</groupId>
     <artifactId>pipeline-modules</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
   <artifactId>repository</artifactId>
   <name>Tidemark: the objects and keys of a repository</name>

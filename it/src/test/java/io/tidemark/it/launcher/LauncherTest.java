@@ -469,7 +469,7 @@ final class LauncherTest {
         Files.writeString(bin.resolve("mvn"), """
         #!/bin/sh
         printf '\\033[0m[INFO] Scanning for projects...\\n'
-        echo '[INFO] Building Tidemark: KMIP client 0.1.0-SNAPSHOT     [3/6]'
+        echo '[INFO] Building Tidemark: KMIP client 1.0.0     [3/6]'
         echo '[INFO] Compiling 118 source files with javac'
         echo '[ERROR] the disk is full'
         printf '\\033[0m'

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.cli;
 
 import io.tidemark.pipeline.cli.command.CommandWords;
-import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.engine.ProductBuild;
 import io.tidemark.pipeline.engine.console.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,7 +46,7 @@ public final class BugReport {
     private String text() {
         StringWriter text = new StringWriter();
         PrintWriter lines = new PrintWriter(text);
-        lines.println("tidemark " + ProductVersion.text());
+        lines.println(ProductBuild.line());
         lines.println("java " + System.getProperty("java.runtime.version") + ", " + System.getProperty("os.name") + " "
                 + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
         lines.println("command: " + String.join(" ", words()));

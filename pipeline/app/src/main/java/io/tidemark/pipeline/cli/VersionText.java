@@ -2,8 +2,8 @@ package io.tidemark.pipeline.cli;
 
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
-import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.ProductBuild;
 
 final class VersionText implements Verb {
 
@@ -14,6 +14,6 @@ final class VersionText implements Verb {
     }
 
     static String line() {
-        return "tidemark " + ProductVersion.text();
+        return ProductBuild.line();
     }
 }

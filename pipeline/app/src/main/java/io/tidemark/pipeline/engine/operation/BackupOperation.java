@@ -30,10 +30,10 @@ import io.tidemark.pipeline.config.BackupDefaults;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.NodeName;
-import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
+import io.tidemark.pipeline.engine.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -250,7 +250,7 @@ public final class BackupOperation {
                 configuration.limits().workers(),
                 configuration.compression().level(),
                 spill,
-                "tidemark " + ProductVersion.text());
+                ProductBuild.line());
         int workers = configuration.limits().workers();
         if (settings.chunksInFlight() < workers) {
             context.events()
