@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.tidemark</groupId>
     <artifactId>tidemark</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>packages</artifactId>
@@ -35,6 +35,11 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -81,6 +86,35 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>rpm</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/rpm/build</executable>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <!-- All packages are made one phase earlier, so that this comes last. -->
+          <execution>
+            <id>finish</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/finish</executable>
+              <arguments>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- The tests install the packages. -->
@@ -99,6 +133,9 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
+          <systemPropertyVariables>
+            <tidemark.version>${project.version}</tidemark.version>
+          </systemPropertyVariables>
           <!-- Each test has its own system, so tests can run at the same time. -->
           <properties>
             <configurationParameters>
@@ -124,14 +161,15 @@
         <version>1.15</version>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
             <configuration>
-              <deb>${project.build.directory}/tidemark_[[version]]_${deb.architecture}.deb</deb>
-              <controlDir>${project.basedir}/debian</controlDir>
+              <deb>${project.build.directory}/release/tidemark_[[version]]_${deb.architecture}.deb</deb>
+              <controlDir>${project.build.directory}/control</controlDir>
               <attach>false</attach>
+              <changesOut>${project.build.directory}/tidemark.changes</changesOut>
               <dataSet>
                 <data>
                   <src>${project.build.directory}/debian.tar</src>
@@ -149,7 +187,7 @@
         <version>3.5.2</version>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>buildTar</goal>
             </goals>
@@ -169,7 +207,7 @@
             <image>tidemark:${project.version}</image>
           </to>
           <outputPaths>
-            <tar>${project.build.directory}/tidemark-${project.version}-image.tar</tar>
+            <tar>${project.build.directory}/release/tidemark-${project.version}-image.tar</tar>
           </outputPaths>
           <container>
             <entrypoint>

@@ -10,19 +10,22 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A new Debian system with PostgreSQL and nothing else. Commands run in it one after the other, as root. It has no network but its own loopback, and
- * disappears with all its processes when it is closed.
+ * A new Debian system with PostgreSQL, rpm and an SSH server. Commands run in it one after the other, as root. It has no Java, no source tree
+ * and no network but its own loopback, and disappears with all its processes when it is closed.
  */
 final class CleanSystem implements AutoCloseable {
     private static final Path MODULE = Path.of("").toAbsolutePath();
-    private static final Path PACKAGES = MODULE.resolve("target");
+    static final Path TARGET = MODULE.resolve("target");
+    static final Path PACKAGES = TARGET.resolve("release");
+    private static final Path TOOLS = TARGET.resolve("tools");
     private static final String SCRIPT =
             MODULE.resolve("src/test/sh/clean-system").toString();
-    private static final Path BASE = PACKAGES.resolve("clean-system");
+    private static final Path BASE = TARGET.resolve("clean-system");
     /** Marks the end of a command's output. */
     private static final String END = "== end of the output == ";
 
@@ -60,10 +63,12 @@ final class CleanSystem implements AutoCloseable {
      * Makes the base system if it does not exist. It is kept until the next {@code mvn clean}, because making it takes minutes.
      */
     private static synchronized void make() throws IOException, InterruptedException {
-        if (Files.isDirectory(BASE)) {
+        Files.createDirectories(TOOLS);
+        // The base system of an earlier build may lack this program.
+        if (Files.exists(BASE.resolve("usr/bin/rpm"))) {
             return;
         }
-        Path log = PACKAGES.resolve("clean-system.log");
+        Path log = TARGET.resolve("clean-system.log");
         Process process = new ProcessBuilder(SCRIPT, "make", BASE.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -73,14 +78,29 @@ final class CleanSystem implements AutoCloseable {
 
     /** Returns the path of MinIO inside each system. Skips the test if the program cannot be had. */
     static String minio() throws IOException, InterruptedException {
-        Path log = PACKAGES.resolve("minio.log");
+        Files.createDirectories(TOOLS);
+        Path log = TARGET.resolve("minio.log");
         Process process = new ProcessBuilder(
-                        SCRIPT, "minio", PACKAGES.resolve("minio").toString())
+                        SCRIPT, "minio", TOOLS.resolve("minio").toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         assumeTrue(process.waitFor() == 0, "needs: minio, or micromamba, which fetches it; see " + log);
-        return "/packages/minio";
+        return "/tools/minio";
+    }
+
+    /** Returns the path that a file of this machine has inside each system. */
+    static String brought(Path file) throws IOException {
+        Files.createDirectories(TOOLS);
+        Files.copy(file, TOOLS.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+        return "/tools/" + file.getFileName();
+    }
+
+    /** Returns whether the build has made a package whose name ends like this. */
+    static boolean isPackaged(String suffix) throws IOException {
+        try (Stream<Path> files = Files.list(PACKAGES)) {
+            return files.anyMatch(file -> file.toString().endsWith(suffix));
+        }
     }
 
     /** Returns the path, inside the system, of the only package whose name ends like this. */

@@ -42,11 +42,20 @@ final class FirstSteps {
 
     /** Takes a backup, drops a table, and restores the state before that. */
     void backUpAndRestore() throws IOException {
+        backUp();
+        restore();
+    }
+
+    /** Takes a backup, and then drops a table. */
+    void backUp() throws IOException {
         system.asPostgres("psql -qc 'CREATE TABLE ship AS SELECT * FROM generate_series(1, 1000)'");
         system.asPostgres(tidemark + " backup --checkpoint fast");
         system.asPostgres("psql -qc 'INSERT INTO ship VALUES (1001)'");
         system.asPostgres("psql -qc \"SELECT pg_create_restore_point('before')\" -c 'DROP TABLE ship'");
+    }
 
+    /** Restores the state before the table was dropped. */
+    void restore() throws IOException {
         system.succeed("pg_ctlcluster 15 main stop");
         system.asPostgres(tidemark + " restore --in-place --name before");
         system.succeed("pg_ctlcluster 15 main start -- -t 300");

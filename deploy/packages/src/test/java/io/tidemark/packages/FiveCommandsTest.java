@@ -51,6 +51,20 @@ final class FiveCommandsTest {
         }
     }
 
+    /** SSH's libraries are loaded late, so only this shows that the package's Java has the modules that they need. */
+    @Test
+    void sftpServer_getsARehearsedBackup() throws IOException, InterruptedException {
+        try (CleanSystem system = CleanSystem.start()) {
+            system.succeed("useradd -m -p '*' cellar && install -d -o cellar /srv/tidemark /home/cellar/.ssh"
+                    + " && mkdir -p /run/sshd && /usr/sbin/sshd -o ListenAddress=127.0.0.1");
+            system.asPostgres("ssh-keygen -q -t ed25519 -N '' -f ~/.ssh/id_ed25519"
+                    + " && echo 127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub) > ~/.ssh/known_hosts");
+            system.succeed("install -o cellar ~postgres/.ssh/id_ed25519.pub /home/cellar/.ssh/authorized_keys");
+
+            fiveCommands(system, "tidemark setup --repository sftp://cellar@127.0.0.1/srv/tidemark --yes");
+        }
+    }
+
     /** Returns what the first setup has printed. */
     private static String fiveCommands(CleanSystem system, String setup) throws IOException {
         system.succeed("pg_ctlcluster 15 main start -- -t 300");

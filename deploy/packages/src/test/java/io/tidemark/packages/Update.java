@@ -1,0 +1,64 @@
+package io.tidemark.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+
+/** An update of the Debian package or the RPM, on a system whose server archives. */
+record Update(CleanSystem system) {
+    /** Writes to the server without a pause until the file is deleted. */
+    private static final String WRITER = """
+            touch /tmp/writes
+            cd /tmp
+            setsid runuser -u postgres -- bash -c '
+                while [ -e /tmp/writes ]; do
+                    psql -qc "INSERT INTO log VALUES (now())" -c "SELECT pg_switch_wal()"
+                    sleep 0.1
+                done
+            ' >/tmp/writer.log 2>&1 </dev/null &
+            """;
+
+    /** Returns the directories of the installed versions, one a line. */
+    String versions() throws IOException {
+        return system.succeed("cd /usr/lib/tidemark && ls -d [0-9]*");
+    }
+
+    /**
+     * Runs the command while the server writes. Every segment must be archived at the first attempt, by the old or the new
+     * version.
+     *
+     * @param version the directory that the new version must get
+     */
+    void whileTheServerWrites(String command, String version) throws IOException {
+        system.asPostgres("psql -qc 'CREATE TABLE log (at timestamptz)'");
+        system.succeed(WRITER);
+        awaitMoreSegments();
+        system.await("tidemark daemon status | grep -c \"^daemon  *process\"", "1");
+        String old = versions();
+
+        system.succeed(command);
+
+        assertThat(system.succeed("readlink -f /usr/bin/tidemark"))
+                .isEqualTo("/usr/lib/tidemark/" + version + "/bin/tidemark");
+        awaitEndOf("/usr/lib/tidemark/" + old);
+        awaitMoreSegments();
+        system.succeed("rm /tmp/writes");
+        String last = system.asPostgres("psql -XAtqc 'SELECT pg_walfile_name(pg_switch_wal())'");
+        system.await("psql -XAtqc \"SELECT last_archived_wal >= '" + last + "' FROM pg_stat_archiver\"", "t");
+        assertThat(system.asPostgres("psql -XAtqc 'SELECT failed_count FROM pg_stat_archiver'"))
+                .as("failed archive commands")
+                .isEqualTo("0");
+        assertThat(system.asPostgres("tidemark info")).doesNotContain("gap", "missing");
+    }
+
+    private void awaitMoreSegments() throws IOException {
+        String before = system.asPostgres("psql -XAtqc 'SELECT archived_count FROM pg_stat_archiver'");
+        system.await("psql -XAtqc 'SELECT archived_count > " + before + " + 3 FROM pg_stat_archiver'", "t");
+    }
+
+    /** Waits until no process runs a program from this directory. */
+    void awaitEndOf(String directory) throws IOException {
+        system.succeed("for n in $(seq 600); do find /proc/[0-9]*/exe -lname '" + directory
+                + "/*' 2>/dev/null | grep -q . || exit 0; sleep 0.1; done; exit 1");
+    }
+}
