@@ -3,7 +3,7 @@ package io.tidemark.pipeline.cli;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.engine.CommandContext;
-import io.tidemark.pipeline.engine.ProductBuild;
+import io.tidemark.pipeline.engine.console.ProductBuild;
 
 final class VersionText implements Verb {
 

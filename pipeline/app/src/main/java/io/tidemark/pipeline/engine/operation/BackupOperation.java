@@ -33,7 +33,7 @@ import io.tidemark.pipeline.config.NodeName;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.engine.MemoryBudget;
-import io.tidemark.pipeline.engine.ProductBuild;
+import io.tidemark.pipeline.engine.console.ProductBuild;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;

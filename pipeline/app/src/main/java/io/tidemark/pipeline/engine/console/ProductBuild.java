@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.engine;
+package io.tidemark.pipeline.engine.console;
 
 import io.tidemark.pipeline.config.ProductVersion;
 import java.io.IOException;
