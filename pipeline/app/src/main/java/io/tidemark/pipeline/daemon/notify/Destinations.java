@@ -41,7 +41,8 @@ public final class Destinations {
     /** Calls the URL that follows a good backup. */
     public void beat() {
         if (heartbeat == null) {
-            throw new UsageError("notify.heartbeat is not configured", "docs/operate/notifications.md says how to set it");
+            throw new UsageError(
+                    "notify.heartbeat is not configured", "docs/operate/notifications.md says how to set it");
         }
         heartbeat.get();
     }

@@ -27,7 +27,8 @@ final class ExitCodeTest {
     @Test
     void codes_areThoseOfThePublishedTable() throws IOException {
         Map<Integer, String> documented = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of(System.getProperty("tidemark.root"), "docs/reference/exit-codes.md"))) {
+        for (String line :
+                Files.readAllLines(Path.of(System.getProperty("tidemark.root"), "docs/reference/exit-codes.md"))) {
             String[] cells = line.split("\\|", -1);
             if (cells.length == 4 && cells[1].strip().matches("\\d+")) {
                 documented.put(Integer.valueOf(cells[1].strip()), cells[2].strip());

@@ -39,7 +39,8 @@ public final class PlanText {
         }
         lines.addAll(directories(plan));
         if (plan.request().destination().lineage() == Destination.Lineage.COPY) {
-            lines.add("copy        archiving and subscriptions are off; read docs/recover/copies.md before you change them");
+            lines.add(
+                    "copy        archiving and subscriptions are off; read docs/recover/copies.md before you change them");
         }
         plan.notes().stream()
                 .filter(note -> !PlanNotes.isRoutine(note))
