@@ -41,6 +41,7 @@ public final class Main {
     private final Console console;
     private final Contract contract;
     private final AtomicBoolean interrupted = new AtomicBoolean();
+    private boolean isAnsweredQuickly;
 
     private Main(String[] args, Console console) {
         this.args = args;
@@ -56,7 +57,13 @@ public final class Main {
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         // picocli would also search all jars for Groovy.
         System.setProperty("picocli.disable.closures", "true");
-        System.exit(new Main(args, Console.standard(System.getenv(), Verbosity.NORMAL)).run());
+        Main main = new Main(args, Console.standard(System.getenv(), Verbosity.NORMAL));
+        int number = main.run();
+        if (main.isAnsweredQuickly) {
+            // Nothing has to be undone. From Java 21 on, System.exit would search all jars for a logger.
+            Runtime.getRuntime().halt(number);
+        }
+        System.exit(number);
     }
 
     private int run() {
@@ -68,7 +75,8 @@ public final class Main {
     /** Runs the command. Every failure, also an error of the JVM, becomes an exit code that the caller understands. */
     private int answer() {
         try {
-            ExitCode code = QuickAnswers.print(args, console) ? ExitCode.DONE : await(Wiring.parse(args));
+            isAnsweredQuickly = QuickAnswers.print(args, console);
+            ExitCode code = isAnsweredQuickly ? ExitCode.DONE : await(Wiring.parse(args));
             if (console.out().checkError()) {
                 throw new StoreFailed("standard output could not be written");
             }

@@ -1,11 +1,8 @@
 package io.tidemark.pipeline.cli;
 
-import static java.util.Objects.requireNonNull;
-
 import io.tidemark.pipeline.engine.console.Console;
+import io.tidemark.pipeline.engine.console.OwnResource;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Answers {@code tidemark --version} and {@code tidemark --help} without picocli, Reactor and any command. To load those takes several
@@ -31,9 +28,7 @@ public final class QuickAnswers {
     }
 
     static String help() throws IOException {
-        try (InputStream in = requireNonNull(QuickAnswers.class.getResourceAsStream("help.txt"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replace(ESCAPE, "\033");
-        }
+        return OwnResource.text(QuickAnswers.class, "help.txt").replace(ESCAPE, "\033");
     }
 
     static String withoutColours(String text) {

@@ -2,8 +2,6 @@ package io.tidemark.pipeline.engine.console;
 
 import io.tidemark.pipeline.config.ProductVersion;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 
 /** Names this build exactly: its version, and the commit that {@code deploy/build/commit} has written into the jar. */
 public final class ProductBuild {
@@ -20,9 +18,9 @@ public final class ProductBuild {
     }
 
     private static String commit() {
-        try (InputStream in = ProductBuild.class.getResourceAsStream("commit.txt")) {
-            return in == null ? UNKNOWN : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
-        } catch (IOException unreadable) {
+        try {
+            return OwnResource.text(ProductBuild.class, "commit.txt").strip();
+        } catch (IOException | IllegalArgumentException unreadable) {
             return UNKNOWN;
         }
     }
