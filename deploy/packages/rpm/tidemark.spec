@@ -12,7 +12,7 @@ Name: tidemark
 Version: %{tidemark_version}
 Release: 1
 Summary: Continuous backup for PostgreSQL
-License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND MIT AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND PostgreSQL
+License: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND MIT AND BSD-2-Clause AND BSD-3-Clause AND EPL-2.0 AND 0BSD AND CC0-1.0 AND MIT-0 AND PostgreSQL
 
 # The libraries of the Java runtime are private, so other packages must not find them here.
 AutoReqProv: no

@@ -7,27 +7,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 
 /** Compares what a release says about itself with its files. Installs nothing. */
 final class ReleaseFilesTest {
     private static final String NAME = "tidemark-" + System.getProperty("tidemark.version");
     private static final Path INSTALLATION = CleanSystem.TARGET.resolve(NAME);
+
+    private static final Pattern PACKAGE = Pattern.compile("((?:javax?|jdk|sun|com/sun|org)/[a-z0-9/]+)/[A-Z]");
+    private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:|#)([^)#\\s]+)[^)\\s]*\\)");
 
     /** Libraries name these modules in code that Tidemark does not use. */
     private static final Set<String> UNUSED_MODULES = Set.of("java.compiler", "java.desktop", "jdk.jfr");
@@ -88,21 +96,48 @@ final class ReleaseFilesTest {
     /** A missing module shows only when the code that needs it runs, which can be a rare path of one kind of store. */
     @Test
     void runtime_hasEachModuleThatAJarNames() throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-summary", "--multi-release", "base"));
-        files(INSTALLATION, "(?!jrt-fs).*\\.jar").forEach(jar -> arguments.add(jar.toString()));
-        StringWriter said = new StringWriter();
-        PrintWriter out = new PrintWriter(said, true);
-        int code = ToolProvider.findFirst("jdeps").orElseThrow().run(out, out, arguments.toArray(String[]::new));
-        assertThat(code).as(said.toString()).isZero();
+        Set<String> packages = new HashSet<>();
+        for (Path jar : files(INSTALLATION, "(?!jrt-fs).*\\.jar")) {
+            addNamedPackages(jar, packages);
+        }
 
         Set<String> named = new TreeSet<>();
-        Pattern.compile("(?m)-> ((?:java|jdk)\\.[a-z.]+)$")
-                .matcher(said.toString())
-                .results()
-                .forEach(module -> named.add(module.group(1)));
+        for (ModuleReference module : ModuleFinder.ofSystem().findAll()) {
+            if (!Collections.disjoint(packages, module.descriptor().packages())) {
+                named.add(module.descriptor().name());
+            }
+        }
         named.removeAll(UNUSED_MODULES);
         String release = Files.readString(INSTALLATION.resolve("runtime/release"));
         assertThat(named).contains("java.base").isSubsetOf(release.split("[\\s\"]"));
+    }
+
+    @Test
+    void pages_linkOnlyToFilesOfTheirPackage() throws IOException {
+        for (Path share : List.of(INSTALLATION.resolve("share"), CleanSystem.TARGET.resolve("system/usr/share"))) {
+            assertThat(files(share, ".*\\.md")).isNotEmpty();
+            for (Path page : files(share, ".*\\.md")) {
+                for (Matcher link = LINK.matcher(Files.readString(page)); link.find(); ) {
+                    assertThat(page.resolveSibling(link.group(1)))
+                            .as(page.toString())
+                            .exists()
+                            .startsWith(share);
+                }
+            }
+        }
+    }
+
+    /** Reads the names from the bytes of the classes. jdeps refuses jars that name missing modules, and takes minutes without that check. */
+    private static void addNamedPackages(Path jar, Set<String> packages) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(jar)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.getName().matches("(?!META-INF|module-info).*\\.class")) {
+                    PACKAGE.matcher(new String(zip.readAllBytes(), ISO_8859_1))
+                            .results()
+                            .forEach(name -> packages.add(name.group(1).replace('/', '.')));
+                }
+            }
+        }
     }
 
     private static List<Path> files(Path directory, String name) throws IOException {
