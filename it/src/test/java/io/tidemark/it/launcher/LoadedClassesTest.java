@@ -58,7 +58,8 @@ final class LoadedClassesTest {
     /** Java leaves picocli out of the class data without a word if the list of classes makes it link them. */
     @Test
     void picocli_comesFromTheClassData() throws IOException, InterruptedException {
-        List<String> lines = logOfLoading("backup", "--help");
+        // The build makes class data only for the Java that the launcher chooses by itself.
+        List<String> lines = logOfLoading(launch("backup", "--help").with("TIDEMARK_JAVA", ""));
         assumeTrue(
                 lines.contains("io.tidemark.pipeline.Main source: shared objects file"),
                 "this build has no class data");
@@ -67,17 +68,20 @@ final class LoadedClassesTest {
     }
 
     private List<String> loaded(String... arguments) throws IOException, InterruptedException {
-        List<String> names = logOfLoading(arguments).stream()
+        List<String> names = logOfLoading(launch(arguments)).stream()
                 .map(line -> line.split(" ", 2)[0])
                 .toList();
         assertThat(names).contains("io.tidemark.pipeline.Main");
         return names;
     }
 
-    private List<String> logOfLoading(String... arguments) throws IOException, InterruptedException {
+    private static Launch launch(String... arguments) {
+        return Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), arguments);
+    }
+
+    private List<String> logOfLoading(Launch launch) throws IOException, InterruptedException {
         Path log = scratch.resolve("classes");
-        Launch.Ended ended = Launch.of(Installation.sourceTree().resolve("deploy/bin/tidemark"), arguments)
-                .with("TIDEMARK_JAVA_OPTS", "-Xlog:class+load:file=" + log + ":none")
+        Launch.Ended ended = launch.with("TIDEMARK_JAVA_OPTS", "-Xlog:class+load:file=" + log + ":none")
                 .run();
         assertThat(ended.code()).as(ended.said()).isZero();
         return Files.readAllLines(log);
