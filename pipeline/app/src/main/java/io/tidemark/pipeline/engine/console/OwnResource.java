@@ -1,9 +1,10 @@
 package io.tidemark.pipeline.engine.console;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.ZipEntry;
@@ -15,18 +16,28 @@ public final class OwnResource {
 
     /** Returns the text of a file in the package of a class. Blocks. */
     public static String text(Class<?> beside, String name) throws IOException {
-        String entry = beside.getPackageName().replace('.', '/') + "/" + name;
-        Path home = Path.of(URI.create(
-                beside.getProtectionDomain().getCodeSource().getLocation().toString()));
-        if (Files.isDirectory(home)) {
-            return Files.readString(home.resolve(entry));
+        URL location = beside.getProtectionDomain().getCodeSource().getLocation();
+        // A class from the class data has no location if the installation was moved, as each package is.
+        if (location == null || !location.getPath().endsWith(".jar")) {
+            return fromClassLoader(beside, name);
         }
+        String entry = beside.getPackageName().replace('.', '/') + "/" + name;
+        Path home = Path.of(URI.create(location.toString()));
         try (ZipFile jar = new ZipFile(home.toFile())) {
             ZipEntry found = jar.getEntry(entry);
             if (found == null) {
                 throw new NoSuchFileException(home + "!/" + entry);
             }
             return new String(jar.getInputStream(found).readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static String fromClassLoader(Class<?> beside, String name) throws IOException {
+        try (InputStream in = beside.getResourceAsStream(name)) {
+            if (in == null) {
+                throw new NoSuchFileException(name);
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 }
