@@ -33,7 +33,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
 
-    <aws.version>2.57.8</aws.version>
+    <aws.version>2.61.4</aws.version>
     <azure-blob.version>12.37.2</azure-blob.version>
     <google-storage.version>v1-rev20260524-2.0.0</google-storage.version>
     <google-api-client.version>2.9.2</google-api-client.version>
@@ -44,14 +44,14 @@
     <guava.version>33.8.0-jre</guava.version>
     <sshd.version>2.20.1</sshd.version>
     <netty.version>4.2.21.Final</netty.version>
-    <reactor.version>2025.0.8</reactor.version>
+    <reactor.version>2026.0.1</reactor.version>
     <junit.version>6.1.3</junit.version>
     <tink.version>1.24.0</tink.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <scram.version>3.4</scram.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
@@ -84,7 +84,9 @@
     <!-- JUnit's tags of the unit tests that run, and of those that are left out. The profile "full" leaves none out. -->
     <unit.only/>
     <unit.without>slow</unit.without>
+    <!-- Later versions of Error Prone need a JDK 21. Its annotations do not, and Gson asks for newer ones. -->
     <errorprone.version>2.42.0</errorprone.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
@@ -428,7 +430,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
+        <version>${errorprone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
