@@ -1,5 +1,8 @@
 package io.tidemark.pipeline.receive;
 
+import static io.tidemark.pipeline.control.Await.await;
+
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -10,6 +13,7 @@ import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.SegmentCheck;
@@ -19,11 +23,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
  * Collects the WAL of one timeline in memory, and stores it in pieces, one after the other. So a crash leaves no hole. A piece never
- * crosses the end of a segment.
+ * crosses the end of a segment. While a piece is on its way, the next one is collected and compressed. No repository hears of that one
+ * before all have the first.
  */
 final class PieceWriter implements AutoCloseable {
     /** Every so many pieces, one repeats those before it. A restore then reads that one instead of them all. */
@@ -48,7 +54,12 @@ final class PieceWriter implements AutoCloseable {
     private Lsn group;
     private int groupPieces;
     private Lsn stored;
+    /** The end of the last piece that was begun. */
+    private Lsn begun;
+
     private Lsn received;
+    /** The piece that ends at {@link #begun}, until it is known to be durable. It stays after a failure, so that no other one follows it. */
+    private Targets.@Nullable Upload underWay;
 
     PieceWriter(Primary primary, Targets targets, Receiver.Tools tools, StartSearch.Start start) {
         this.primary = primary;
@@ -58,6 +69,7 @@ final class PieceWriter implements AutoCloseable {
         this.known = new ArrayList<>(start.known());
         this.group = start.stored();
         this.stored = start.stored();
+        this.begun = start.stored();
         this.received = start.from();
         this.small = tools.compress().forSmallFiles();
     }
@@ -76,7 +88,11 @@ final class PieceWriter implements AutoCloseable {
         return received.isAfter(stored);
     }
 
-    /** Takes the next WAL, and stores what fills the memory or completes a segment. */
+    boolean hasPieceUnderWay() {
+        return underWay != null;
+    }
+
+    /** Takes the next WAL, and begins to store what fills the memory or completes a segment. */
     void take(ByteBuffer wal) {
         compare(wal);
         while (wal.hasRemaining()) {
@@ -89,7 +105,7 @@ final class PieceWriter implements AutoCloseable {
             }
             received = received.plus(length);
             if (received.equals(limit)) {
-                store();
+                begin();
             }
         }
     }
@@ -118,23 +134,40 @@ final class PieceWriter implements AutoCloseable {
 
     /** Stores all WAL that was taken, and returns when it is durable. */
     void store() {
-        if (!hasUnstored()) {
+        begin();
+        finishPiece();
+    }
+
+    private void begin() {
+        if (!received.isAfter(begun)) {
             return;
         }
-        groupPieces++;
-        Lsn from = groupPieces == GROUP_PIECES ? group : stored;
+        boolean repeats = groupPieces + 1 == GROUP_PIECES;
+        Lsn from = repeats ? group : begun;
         // An upload that was given up may go on reading, so it gets bytes that never change.
         byte[] piece = Arrays.copyOfRange(memory, (int) from.distanceFrom(group), (int) received.distanceFrom(group));
         requireWal(from, ByteBuffer.wrap(piece));
-        if (targets.put(ObjectNames.streamPiece(primary.system(), timeline, from, received), body(piece)).stream()
-                .anyMatch(PutReceipt.Conflict.class::isInstance)) {
-            throw primary.setBack("its WAL from " + from + " on differs from what was streamed before");
-        }
-        stored = received;
-        if (groupPieces == GROUP_PIECES || stored.distanceFrom(group) >= GROUP_BYTES || stored.equals(limit())) {
-            group = stored;
+        SealedBody body = body(piece);
+        finishPiece();
+        underWay = targets.begin(ObjectNames.streamPiece(primary.system(), timeline, from, received), body);
+        begun = received;
+        groupPieces++;
+        if (repeats || begun.distanceFrom(group) >= GROUP_BYTES || begun.equals(limit())) {
+            group = begun;
             groupPieces = 0;
         }
+    }
+
+    /** Waits until the piece that is on its way is durable. */
+    void finishPiece() {
+        if (underWay == null) {
+            return;
+        }
+        if (underWay.receipts().stream().anyMatch(PutReceipt.Conflict.class::isInstance)) {
+            throw primary.setBack("its WAL from " + stored + " on differs from what was streamed before");
+        }
+        underWay = null;
+        stored = begun;
     }
 
     /** Checks the first page of each segment. A server that sent its WAL still encrypted would fill the repository with noise. */
@@ -150,14 +183,18 @@ final class PieceWriter implements AutoCloseable {
         }
     }
 
-    /** A commit may wait for a small piece, so that is compressed here, once for all repositories and without a change of the thread. */
+    /** Compresses a piece once for all repositories. A commit may wait for a small piece, so that does not change the thread. */
     private SealedBody body(byte[] piece) {
-        if (piece.length > SMALL_BYTES) {
-            return SealedBody.ofBytes(ByteBuffer.wrap(piece), this::facts, tools.compress());
-        }
-        byte[] frame = small.frame(piece);
         Facts facts = facts(ContentDigest.of(piece));
-        return SealedBody.ofFrames(() -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(frame))), () -> facts);
+        if (piece.length <= SMALL_BYTES) {
+            return SealedBody.ofSmallFrame(small.frame(piece), facts);
+        }
+        byte[] frames = await(Buffers.bytes(tools.compress().apply(buffer(piece))));
+        return SealedBody.ofFrames(() -> buffer(frames), () -> facts);
+    }
+
+    private static Flux<ByteBuf> buffer(byte[] bytes) {
+        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(bytes)));
     }
 
     private Facts facts(ContentDigest digest) {
@@ -169,6 +206,9 @@ final class PieceWriter implements AutoCloseable {
 
     @Override
     public void close() {
+        if (underWay != null) {
+            underWay.close();
+        }
         Arrays.fill(memory, (byte) 0);
         small.close();
     }

@@ -154,6 +154,7 @@ final class StreamSession {
             tools.events().report(event(ReceiveEvent.WAL_REMOVED).with("segment", primary.segmentAt(segment)));
             return segment.plus(segmentBytes);
         }
+        writer.finishPiece();
         if (end == null || writer.stored().isBefore(end)) {
             throw new PostgresFailed(primary.where() + " has ended the stream at " + writer.received());
         }
@@ -162,6 +163,9 @@ final class StreamSession {
 
     /** Returns how long the server may be waited for. */
     private Duration untilDue(PieceWriter writer) {
+        if (writer.hasPieceUnderWay()) {
+            return Duration.ZERO;
+        }
         long now = nanos();
         long own = Math.min(nextPing - now, writer.hasUnstored() ? nextPiece - now : Long.MAX_VALUE);
         return Duration.ofNanos(Math.min(own, standbys.untilDue(writer.received())));
@@ -176,6 +180,9 @@ final class StreamSession {
             writer.take(
                     end == null ? wal : wal.limit((int) Math.min(wal.limit(), end.distanceFrom(writer.received()))));
             isAsked |= message.wantsReply();
+        }
+        if (messages.isEmpty() || writer.received().equals(end)) {
+            writer.finishPiece();
         }
         CommitRole role = standbys.role();
         if (standbys.untilDue(writer.received()) <= 0) {

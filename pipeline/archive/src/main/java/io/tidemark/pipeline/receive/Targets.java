@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -54,21 +55,50 @@ final class Targets implements AutoCloseable {
 
     /** Stores an object in all repositories at the same time, and returns the receipts when it is durable in each. */
     List<PutReceipt> put(ObjectName name, SealedBody body) {
-        List<PutReceipt> receipts = within(
-                PATIENCE,
-                () -> awaitList(Flux.fromIterable(repositories)
-                        .transform(sideBySide(
-                                repository -> repository.objects().putOrBeside(name, body), repositories.size()))),
-                () -> {
-                    throw new DeadlinePassed(name + " was not stored within " + PATIENCE.toSeconds() + " s");
-                });
-        for (PutReceipt receipt : receipts) {
-            if (receipt instanceof PutReceipt.Foreign foreign) {
-                throw new IntegrityFailed(
-                        name + " cannot be stored, because corrupt objects have its names: " + foreign.why());
-            }
+        try (Upload upload = begin(name, body)) {
+            return upload.receipts();
         }
-        return receipts;
+    }
+
+    /** Begins to store an object in all repositories, and does not wait. */
+    Upload begin(ObjectName name, SealedBody body) {
+        return new Upload(
+                name,
+                Flux.fromIterable(repositories)
+                        .transform(sideBySide(
+                                repository -> repository.objects().putOrBeside(name, body), repositories.size()))
+                        .collectList()
+                        .toFuture());
+    }
+
+    /** An object on its way into all repositories. Closing gives it up. */
+    static final class Upload implements AutoCloseable {
+        private final ObjectName name;
+        private final CompletableFuture<List<PutReceipt>> outcome;
+
+        private Upload(ObjectName name, CompletableFuture<List<PutReceipt>> outcome) {
+            this.name = name;
+            this.outcome = outcome;
+        }
+
+        /** Returns the receipts when the object is durable in each repository. After a failure, each call fails. */
+        List<PutReceipt> receipts() {
+            List<PutReceipt> receipts = within(PATIENCE, () -> await(Mono.fromFuture(outcome)), () -> {
+                throw new DeadlinePassed(name + " was not stored within " + PATIENCE.toSeconds() + " s");
+            });
+            for (PutReceipt receipt : receipts) {
+                if (receipt instanceof PutReceipt.Foreign foreign) {
+                    throw new IntegrityFailed(
+                            name + " cannot be stored, because corrupt objects have its names: " + foreign.why());
+                }
+            }
+            return receipts;
+        }
+
+        @Override
+        public void close() {
+            outcome.cancel(false);
+        }
     }
 
     /** Fails if a server on this timeline is not the cluster's primary any more, by what the repositories know. Returns their highest timeline. */

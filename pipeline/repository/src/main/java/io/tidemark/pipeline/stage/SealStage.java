@@ -35,6 +35,11 @@ public final class SealStage {
         return MachineFlux.on(cpu, source, () -> new Sealing(sealer));
     }
 
+    /** Does the same on the threads that bring the signals. Use it only for a few pages. */
+    public Flux<ByteBuf> applyAtOnce(Flux<ByteBuf> source) {
+        return MachineFlux.inline(source, () -> new Sealing(sealer));
+    }
+
     private static final class Sealing implements ByteMachine {
         private final Sealer sealer;
         private final ByteBuffer plain = ByteBuffer.allocate(SealGeometry.PLAINTEXT);

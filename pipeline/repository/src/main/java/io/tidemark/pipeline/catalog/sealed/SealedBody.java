@@ -7,6 +7,7 @@ import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.stage.DigestStage;
 import io.tidemark.pipeline.stage.FactsFrame;
+import io.tidemark.pipeline.stage.SealStage;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,8 +30,17 @@ public final class SealedBody {
     /** The end of the body is written only after this has completed. */
     private final Mono<Void> turn;
 
-    /** Whether the source gives facts and footer too. */
-    private final boolean whole;
+    private final Source source;
+
+    /** What the source of a body gives. */
+    private enum Source {
+        /** A file or its frames. Facts and footer are added. */
+        STREAM,
+        /** The same, but so little that another thread would take longer to wake up than to seal it. */
+        SMALL_FRAME,
+        /** Frames, facts and footer. */
+        WHOLE_CONTENT
+    }
 
     /**
      * One reading of the source.
@@ -44,8 +54,8 @@ public final class SealedBody {
         }
     }
 
-    private SealedBody(Supplier<Attempt> attempts, @Nullable Compress compress, Mono<Void> turn, boolean whole) {
-        this.whole = whole;
+    private SealedBody(Supplier<Attempt> attempts, @Nullable Compress compress, Mono<Void> turn, Source source) {
+        this.source = source;
         this.attempts = attempts;
         this.compress = compress;
         this.turn = turn;
@@ -64,7 +74,7 @@ public final class SealedBody {
 
     /** Makes a body that compresses a file, and learns facts while it reads. Attempts overlap, so each needs its own state. */
     public static SealedBody ofAttempts(Supplier<Attempt> attempts, Compress compress) {
-        return new SealedBody(attempts, compress, Mono.empty(), /* whole= */ false);
+        return new SealedBody(attempts, compress, Mono.empty(), Source.STREAM);
     }
 
     /**
@@ -88,18 +98,34 @@ public final class SealedBody {
                 () -> new Attempt(frames.get(), ignoredDigestOfFrames -> facts.get()),
                 null,
                 Mono.empty(),
-                /* whole= */ false);
+                Source.STREAM);
+    }
+
+    /**
+     * Makes a body of one frame of a few pages, for which somebody waits. It is sealed on the thread that subscribes.
+     *
+     * @param frame lent; it must not change while the body is used
+     */
+    public static SealedBody ofSmallFrame(byte[] frame, Facts facts) {
+        return new SealedBody(
+                () -> new Attempt(Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(frame))), ignoredDigest -> facts),
+                null,
+                Mono.empty(),
+                Source.SMALL_FRAME);
     }
 
     /** Makes a body of the content of another object, which has its facts and its footer already. */
     public static SealedBody ofContent(Supplier<Flux<ByteBuf>> content, Facts facts) {
         return new SealedBody(
-                () -> new Attempt(Flux.defer(content), ignoredDigest -> facts), null, Mono.empty(), /* whole= */ true);
+                () -> new Attempt(Flux.defer(content), ignoredDigest -> facts),
+                null,
+                Mono.empty(),
+                Source.WHOLE_CONTENT);
     }
 
     /** Returns the same body with one fact added or replaced. */
     public SealedBody with(String fact, String value) {
-        return new SealedBody(() -> attempts.get().with(fact, value), compress, turn, whole);
+        return new SealedBody(() -> attempts.get().with(fact, value), compress, turn, source);
     }
 
     /**
@@ -107,14 +133,19 @@ public final class SealedBody {
      * uploaded before that, because no store shows an incomplete object. If {@code other} fails, the body fails.
      */
     public SealedBody after(Mono<Void> other) {
-        return new SealedBody(attempts, compress, other, whole);
+        return new SealedBody(attempts, compress, other, source);
     }
 
-    /** Returns frames, facts and footer, given. {@code made} receives the facts before they are written. */
-    Flux<ByteBuf> content(Consumer<Facts> made) {
+    /** Returns the bytes of the object, given. {@code made} receives the facts before they are written. */
+    Flux<ByteBuf> sealed(SealStage seal, Consumer<Facts> made) {
+        return source == Source.SMALL_FRAME ? seal.applyAtOnce(content(made)) : seal.apply(content(made));
+    }
+
+    /** Returns frames, facts and footer. */
+    private Flux<ByteBuf> content(Consumer<Facts> made) {
         return Flux.defer(() -> {
             Attempt attempt = attempts.get();
-            if (whole) {
+            if (source == Source.WHOLE_CONTENT) {
                 made.accept(attempt.factsOf().apply(NOT_ASKED));
                 return attempt.source();
             }
@@ -138,7 +169,7 @@ public final class SealedBody {
     Mono<Facts> facts() {
         return Mono.defer(() -> {
             Attempt attempt = attempts.get();
-            if (whole) {
+            if (source == Source.WHOLE_CONTENT) {
                 return Mono.just(attempt.factsOf().apply(NOT_ASKED));
             }
             DigestStage digest = new DigestStage();

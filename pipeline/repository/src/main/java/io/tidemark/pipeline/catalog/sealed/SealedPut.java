@@ -33,7 +33,7 @@ final class SealedPut {
         this.sealed = ObjectBody.of(() -> {
             SealStage seal = seals.get();
             attempts.add(seal.header());
-            return body.content(made::set).transform(seal::apply);
+            return body.sealed(seal, made::set);
         });
     }
 

@@ -1,0 +1,149 @@
+package io.tidemark.pipeline.receive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.crypto.keyset.SealingKeyset;
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.RepositoryMarker;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.segments.WalState;
+import io.tidemark.pipeline.catalog.testing.FixedKeyring;
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.sinks.ForwardingStore;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.PutOutcome;
+import io.tidemark.sinks.StoreFull;
+import io.tidemark.sinks.testing.MemoryStore;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
+
+/** The next piece is prepared while one is stored, and still no repository gets them out of order. */
+final class PieceWriterTest {
+    private static final SystemIdentifier SYSTEM = new SystemIdentifier(7_000_000_000_000_000_001L);
+    private static final String CLUSTER = "3f0c9a52-7b1e-4c55-9d0e-2b6f0a1c8e77";
+    private static final WalSegmentSize SIZE = WalSegmentSize.DEFAULT;
+    private static final TimelineId TIMELINE = TimelineId.of(1);
+    private static final int PIECE = StreamedSegments.MOST_PIECE_BYTES;
+    /** This is not the start of a segment, so that any bytes may follow. */
+    private static final Lsn START = new Lsn(SIZE.bytes() + 8192L);
+
+    private final SealingKeyset keyset = SealingKeyset.create();
+    private final byte[] wal = new byte[PIECE + 100];
+    private final MemoryStore quick = new MemoryStore();
+    private final MemoryStore slow = new MemoryStore();
+    /** The slow store goes on when this completes. */
+    private final Sinks.Empty<Void> answer = Sinks.empty();
+
+    private Targets targets;
+    private PieceWriter writer;
+
+    @BeforeEach
+    void open() {
+        new Random(1).nextBytes(wal);
+        ObjectStore waiting = new ForwardingStore(slow) {
+            @Override
+            public Mono<PutOutcome> putIfAbsent(ObjectName name, ObjectBody body) {
+                return answer.asMono().then(store().putIfAbsent(name, body));
+            }
+        };
+        targets = Targets.open(List.of(repository(quick), repository(waiting)));
+        writer = new PieceWriter(
+                new Primary(null, SYSTEM, TimelineHistory.none(TIMELINE), START, SIZE, WalState.PLAIN),
+                targets,
+                new Receiver.Tools(
+                        Clock.systemUTC(),
+                        Schedulers.single(),
+                        new Compress(1, Schedulers.immediate()),
+                        "test",
+                        event -> {},
+                        null),
+                new StartSearch.Start(WalSegmentName.of(TIMELINE, START, SIZE), START, List.of()));
+    }
+
+    private Mono<Repository> repository(ObjectStore store) {
+        Keyring keyring = FixedKeyring.lent(keyset, keyset.derive(CLUSTER));
+        return Mono.just(new Repository(
+                "any",
+                Requirement.REQUIRED,
+                store,
+                RepositoryMarker.of(CLUSTER, "0".repeat(32), Instant.EPOCH),
+                keyring,
+                new SealedObjects(store, CLUSTER, keyring, Schedulers.immediate())));
+    }
+
+    @AfterEach
+    void close() {
+        writer.close();
+        targets.close();
+        keyset.close();
+    }
+
+    @Test
+    void fullPiece_isNotWaitedFor_andCountsOnlyWhenAllRepositoriesHaveIt() {
+        writer.take(ByteBuffer.wrap(wal));
+
+        assertThat(writer.received()).isEqualTo(START.plus(wal.length));
+        assertThat(writer.stored()).isEqualTo(START);
+        assertThat(quick.names()).hasSize(1);
+
+        answer.tryEmitEmpty().orThrow();
+        writer.store();
+
+        assertThat(writer.stored()).isEqualTo(writer.received());
+        for (Repository repository : targets.all()) {
+            StreamedSegments streamed = new StreamedSegments(repository.objects(), SYSTEM);
+            ByteBuffer read = ByteBuffer.allocate(wal.length);
+            streamed.pieces()
+                    .collectList()
+                    .block()
+                    .forEach(piece -> read.put(streamed.read(piece).block()));
+            assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(wal));
+        }
+    }
+
+    @Test
+    void pieceAfterOneThatFailed_reachesNoRepository() {
+        writer.take(ByteBuffer.wrap(wal));
+        answer.tryEmitError(new StoreFull("the disk is full", null)).orThrow();
+
+        // A session stores once more when its server is lost.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(writer::store).isInstanceOf(StoreFull.class);
+        }
+
+        assertThat(writer.stored()).isEqualTo(START);
+        assertThat(quick.names()).hasSize(1);
+        assertThat(slow.names()).isEmpty();
+    }
+
+    @Test
+    void closing_givesUpThePieceThatIsOnItsWay() {
+        writer.take(ByteBuffer.wrap(wal));
+        assertThat(answer.currentSubscriberCount()).isOne();
+
+        writer.close();
+
+        assertThat(answer.currentSubscriberCount()).isZero();
+    }
+}
