@@ -2,6 +2,7 @@ package io.tidemark.sinks;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -46,12 +47,7 @@ public final class StoreLibraries extends URLClassLoader {
         ClassLoader loader = StoreLibraries.class.getClassLoader();
         try {
             if (loader.getResource(library) == null) {
-                Path own = Path.of(StoreLibraries.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI());
-                loader = LOADERS.computeIfAbsent(own, jar -> beside(jar, purpose));
+                loader = LOADERS.computeIfAbsent(ownPlace(), jar -> beside(jar, purpose));
             }
             return type.cast(loader.loadClass(className).getConstructors()[0].newInstance(arguments));
         } catch (InvocationTargetException e) {
@@ -61,6 +57,15 @@ public final class StoreLibraries extends URLClassLoader {
         } catch (ReflectiveOperationException | URISyntaxException | LinkageError e) {
             throw unusable(purpose, e.toString(), e);
         }
+    }
+
+    /** Returns the jar or directory of this class. Its code source would not do: class data that were moved have none. */
+    private static Path ownPlace() throws URISyntaxException {
+        String file = StoreLibraries.class.getName().replace('.', '/') + ".class";
+        String url = String.valueOf(StoreLibraries.class.getResource("/" + file));
+        String place = url.substring(0, url.length() - file.length());
+        return Path.of(new URI(
+                place.startsWith("jar:") ? place.substring("jar:".length(), place.length() - "!/".length()) : place));
     }
 
     private static StoreLibraries beside(Path own, String purpose) {
