@@ -11,6 +11,8 @@ import subprocess
 import threading
 import time
 
+from .listening import await_answer, free_port
+
 ACCESS = "bench"
 SECRET = "a-secret-of-the-benchmark"
 CATCH_UP = 0.01  # seconds
@@ -112,22 +114,14 @@ class Gateway:
     def start(self):
         shutil.rmtree(self.directory, ignore_errors=True)
         os.makedirs(self.data)
-        port = self._free_port()
+        port = free_port()
         with open(os.path.join(self.directory, "log"), "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(
                 [self.program, "--port", f"127.0.0.1:{port}", "--quiet", "--keep-alive", "posix", self.data],
                 env={"ROOT_ACCESS_KEY": ACCESS, "ROOT_SECRET_KEY": SECRET, "PATH": "/usr/bin:/bin"},
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.port = port
-        deadline = time.monotonic() + 30
-        while True:
-            try:
-                socket.create_connection(("127.0.0.1", port)).close()
-                return
-            except OSError:
-                if self.process.poll() is not None or time.monotonic() > deadline:
-                    raise SystemExit(f"bench: {self.program} does not answer; see {self.directory}/log") from None
-                time.sleep(0.05)
+        await_answer(self.process, port, self.program, f"{self.directory}/log")
 
     def relay(self, delay: float, rate: int | None = None) -> Relay:
         relay = Relay(self.port, delay, rate)
@@ -140,8 +134,3 @@ class Gateway:
         if self.process:
             self.process.send_signal(signal.SIGTERM)
             self.process.wait()
-
-    @staticmethod
-    def _free_port():
-        with socket.create_server(("127.0.0.1", 0)) as listener:
-            return listener.getsockname()[1]

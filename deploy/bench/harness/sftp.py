@@ -11,6 +11,7 @@ import subprocess
 import threading
 import time
 
+from .listening import await_answer, free_port
 from .server import command
 from .tools import PgBackRest, Tidemark
 
@@ -83,25 +84,15 @@ class SftpServer:
             command(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key])
         with open(host_key + ".pub", encoding="utf-8") as file:
             self.host_digest = hashlib.sha256(base64.b64decode(file.read().split()[1])).digest()
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            port = free.getsockname()[1]
+        port = free_port()
         settings = [f"ListenAddress 127.0.0.1:{port}", f"HostKey {host_key}", f"AuthorizedKeysFile {self.key}.pub", "PidFile none"]
         settings += ["StrictModes no", "PasswordAuthentication no", "Subsystem sftp internal-sftp"]
         configuration = os.path.join(self.directory, "sshd_config")
         with open(configuration, "w", encoding="utf-8") as file:
             file.write("\n".join(settings) + "\n")
         self.process = subprocess.Popen([self.program, "-D", "-f", configuration, "-E", os.path.join(self.directory, "log")])
-        deadline = time.monotonic() + 30
-        while not self._answers(port):
-            if self.process.poll() is not None or time.monotonic() > deadline:
-                raise SystemExit(f"bench: {self.program} does not answer; see {self.directory}/log")
-            time.sleep(0.05)
+        await_answer(self.process, port, self.program, f"{self.directory}/log")
         self.line = DelayedLine(port, self.ROUND_TRIP)
-
-    @staticmethod
-    def _answers(port: int) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", port)) == 0
 
     def close(self) -> None:
         if self.process:
