@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -74,9 +75,9 @@ final class Targets implements AutoCloseable {
     /** An object on its way into all repositories. Closing gives it up. */
     static final class Upload implements AutoCloseable {
         private final ObjectName name;
-        private final CompletableFuture<List<PutReceipt>> outcome;
+        private final CompletableFuture<@Nullable List<PutReceipt>> outcome;
 
-        private Upload(ObjectName name, CompletableFuture<List<PutReceipt>> outcome) {
+        private Upload(ObjectName name, CompletableFuture<@Nullable List<PutReceipt>> outcome) {
             this.name = name;
             this.outcome = outcome;
         }
