@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -117,15 +118,24 @@ final class ServerPlan {
             throws IOException {
         addRecovery(restoreCommand, repositories);
         keepUntilArchived(wal);
+        Optional<String> ofHost = configurationOfHost(root);
+        List<String> configuration = new ArrayList<>(contents.knownConfiguration());
+        ofHost.ifPresent(text -> configuration.add(0, text));
         // PostgreSQL stops or pauses the replay if these are lower than on the origin. The last WAL of the clusters in
         // this place may be replayed too.
         RaisedSettings raised = RaisedSettings.of(
                 contents.replayed().orHigherIn(OldDirectory.clustersAt(request.destination(), root), wal.needed()),
-                withThatOfHost(root));
+                configuration);
         settings.addAll(raised.settings());
         notes.addAll(raised.notes());
-        SummarizerSetting summarizer =
-                SummarizerSetting.of(draft.backup().timeline(), draft.path().timeline(), contents.knownConfiguration());
+        boolean isKnown =
+                contents.configuration() != null && (contents.config().settings() != null || ofHost.isPresent());
+        SummarizerSetting summarizer = SummarizerSetting.of(
+                draft.backup().cluster().postgres(),
+                draft.backup().timeline(),
+                draft.path().timeline(),
+                configuration,
+                isKnown ? SummarizerSetting.Files.ALL_KNOWN : SummarizerSetting.Files.SOME_UNKNOWN);
         settings.addAll(summarizer.settings());
         notes.addAll(summarizer.notes());
         addTablespacesAndDatabases();
@@ -144,12 +154,10 @@ final class ServerPlan {
     }
 
     /** Debian's configuration may have survived the data directory. */
-    private List<String> withThatOfHost(Path root) throws IOException {
-        List<String> all = new ArrayList<>(contents.knownConfiguration());
-        if (contents.config().settings() == null) {
-            ConfigurationPlanner.onThisHost(request.destination(), root).ifPresent(settings -> all.add(0, settings));
-        }
-        return all;
+    private Optional<String> configurationOfHost(Path root) throws IOException {
+        return contents.config().settings() == null
+                ? ConfigurationPlanner.onThisHost(request.destination(), root)
+                : Optional.empty();
     }
 
     /** A line in {@code postgresql.auto.conf} wins over all other files, for good. */

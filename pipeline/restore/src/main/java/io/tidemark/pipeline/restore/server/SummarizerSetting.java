@@ -11,24 +11,33 @@ import java.util.List;
  */
 public record SummarizerSetting(List<ServerSetting> settings, List<String> notes) {
     private static final String NAME = "summarize_wal";
+    /** Earlier servers refuse the setting. */
+    private static final int SINCE = 17;
+
+    /** Whether a restore knows all configuration files that the server will read. */
+    public enum Files {
+        ALL_KNOWN,
+        SOME_UNKNOWN
+    }
 
     /**
+     * @param postgres the major version
      * @param from the backup's timeline
      * @param to the timeline that recovery follows
-     * @param configuration the configuration files; later ones override earlier ones
+     * @param configuration the configuration files that are known; later ones override earlier ones
      */
-    public static SummarizerSetting of(TimelineId from, TimelineId to, List<String> configuration) {
-        // Servers before PostgreSQL 17 refuse the setting, and their files do not have it.
+    public static SummarizerSetting of(
+            int postgres, TimelineId from, TimelineId to, List<String> configuration, Files files) {
         String value = AutoConf.line(NAME, configuration).map(AutoConf::value).orElse(null);
-        if (value == null || from.equals(to)) {
+        if (postgres < SINCE || from.equals(to) || value == null && files == Files.ALL_KNOWN) {
             return new SummarizerSetting(List.of(), List.of());
         }
         return new SummarizerSetting(
                 List.of(new ServerSetting(NAME, "off")),
-                value.equals("off")
+                "off".equals(value)
                         ? List.of()
                         : List.of(
                                 "summarize_wal is set to off, because PostgreSQL cannot summarize across a timeline switch that it replays from the archive."
-                                        + " Switch it on again after the server has opened, archived its WAL and made a checkpoint"));
+                                        + " If you use it, switch it on again after the server has opened, archived its WAL and made a checkpoint"));
     }
 }

@@ -11,14 +11,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SummarizerSettingTest {
     @ParameterizedTest
     @CsvSource({
-        "summarize_wal = on, 2, 1, 1",
-        "summarize_wal = off, 2, 1, 0",
-        "summarize_wal = on, 1, 0, 0",
-        "#summarize_wal = on, 2, 0, 0"
+        "17, summarize_wal = on, ALL_KNOWN, 2, 1, 1",
+        "17, summarize_wal = off, ALL_KNOWN, 2, 1, 0",
+        "17, summarize_wal = on, ALL_KNOWN, 1, 0, 0",
+        "17, #summarize_wal = on, ALL_KNOWN, 2, 0, 0",
+        "17, port = 5432, SOME_UNKNOWN, 2, 1, 1",
+        "17, port = 5432, SOME_UNKNOWN, 1, 0, 0",
+        "16, port = 5432, SOME_UNKNOWN, 2, 0, 0"
     })
-    void summarizer_isSwitchedOff_onlyWhereItIsSetAndRecoveryLeavesTheTimeline(
-            String line, long timeline, int settings, int notes) {
-        SummarizerSetting found = SummarizerSetting.of(TimelineId.FIRST, TimelineId.of(timeline), List.of(line + "\n"));
+    void summarizer_isSwitchedOff_onlyWhereItMayBeOnAndRecoveryLeavesTheTimeline(
+            int postgres, String line, SummarizerSetting.Files files, long timeline, int settings, int notes) {
+        SummarizerSetting found =
+                SummarizerSetting.of(postgres, TimelineId.FIRST, TimelineId.of(timeline), List.of(line + "\n"), files);
 
         assertThat(found.settings())
                 .hasSize(settings)
