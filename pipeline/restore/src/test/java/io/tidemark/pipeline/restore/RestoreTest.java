@@ -247,6 +247,18 @@ final class RestoreTest {
         assertThat(later.settings()).contains(new ServerSetting("recovery_target_lsn", ""));
     }
 
+    /** With a summarizer, the server would not open after this recovery. */
+    @Test
+    void recoveryAcrossTimelines_withAConfigurationOutsideOfTheBackup_switchesTheSummarizerOff() {
+        TestBackup.ofDirectory(STOPPED).store(repository);
+        repository
+                .wal(1, 3, 4)
+                .history(2, "1\t0/5000100\tno recovery target specified\n")
+                .wal(2, 5, 5);
+
+        assertThat(plan(RestoreRequest.latest(target)).settings()).contains(new ServerSetting("summarize_wal", "off"));
+    }
+
     @Test
     void lsn_thatTheArchiveDoesNotReach_isRefused() {
         TestBackup.ofDirectory(STOPPED).store(repository);
