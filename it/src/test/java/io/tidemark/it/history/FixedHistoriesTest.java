@@ -11,10 +11,12 @@ import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,14 +73,49 @@ final class FixedHistoriesTest {
             history.production().cluster().killDaemons();
             Accidents.promote(history);
             // The checkpoint at the end of recovery would remove these segments before they are archived.
-            for (int segment = 0; segment < 3; segment++) {
-                Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
-                Writes.transaction(history, 5);
-            }
+            fillSegments(history, 3);
             history.production().crash();
             history.production().startDaemon();
             new Restores(history).replace(delta(history), Target.head(history, 2));
         });
+    }
+
+    /** The segments after the target stay in pg_wal. A summarizer would begin with them after a restart, and then block a promotion. */
+    @Test
+    void restoreToBeforeUnarchivedWal_withSummaries_canBePromotedLater() throws Exception {
+        histories.run(1, layout(Layout.Wal.PLAIN).withSummaries(), history -> {
+            Production production = history.production();
+            Writes.transaction(history, 5);
+            CommitLedger.Commit wanted = history.ledger().head();
+            fillSegments(history, 8);
+            history.archiveEverything();
+            production.outage(Production.Outage.ARCHIVING);
+            production.cluster().killDaemons();
+            fillSegments(history, 3);
+            production.crash();
+            production.startDaemon();
+            production.outage(null);
+            new Restores(history)
+                    .replace(
+                            delta(history, "--time", wanted.time().toString()),
+                            new Target(List.of(), List.of(wanted), 1, any -> true));
+            fillSegments(history, 2);
+            history.archiveEverything();
+            Cluster.execute(production.session(), "CHECKPOINT");
+            fillSegments(history, 1);
+            Cluster.execute(production.session(), "CHECKPOINT");
+            production.stop();
+            history.restart();
+            fillSegments(history, 8);
+            Accidents.promote(history);
+        });
+    }
+
+    private static void fillSegments(History history, int count) throws IOException, SQLException {
+        for (int segment = 0; segment < count; segment++) {
+            Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+            Writes.transaction(history, 5);
+        }
     }
 
     /** PostgreSQL archives a history file before the segments that wait, so the archive shows that they are missing. */

@@ -132,8 +132,7 @@ final class ServerPlan {
                 contents.configuration() != null && (contents.config().settings() != null || ofHost.isPresent());
         SummarizerSetting summarizer = SummarizerSetting.of(
                 draft.backup().cluster().postgres(),
-                draft.backup().timeline(),
-                draft.path().timeline(),
+                forSummarizer(wal),
                 configuration,
                 isKnown ? SummarizerSetting.Files.ALL_KNOWN : SummarizerSetting.Files.SOME_UNKNOWN);
         settings.addAll(summarizer.settings());
@@ -151,6 +150,14 @@ final class ServerPlan {
             keepFromArchiving();
         }
         noteWhatStays();
+    }
+
+    private SummarizerSetting.Recovery forSummarizer(KeptWal wal) {
+        boolean mayLeaveWal =
+                wal.firstToArchive().isPresent() && request.goal().target().kind() != RecoveryTarget.Kind.LATEST;
+        return mayLeaveWal || !draft.backup().timeline().equals(draft.path().timeline())
+                ? SummarizerSetting.Recovery.STOPS_THE_SUMMARIZER
+                : SummarizerSetting.Recovery.HARMLESS;
     }
 
     /** Debian's configuration may have survived the data directory. */

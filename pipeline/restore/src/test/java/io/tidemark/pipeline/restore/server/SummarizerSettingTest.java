@@ -2,7 +2,6 @@ package io.tidemark.pipeline.restore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.crypto.postgres.TimelineId;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,18 +10,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SummarizerSettingTest {
     @ParameterizedTest
     @CsvSource({
-        "17, summarize_wal = on, ALL_KNOWN, 2, 1, 1",
-        "17, summarize_wal = off, ALL_KNOWN, 2, 1, 0",
-        "17, summarize_wal = on, ALL_KNOWN, 1, 0, 0",
-        "17, #summarize_wal = on, ALL_KNOWN, 2, 0, 0",
-        "17, port = 5432, SOME_UNKNOWN, 2, 1, 1",
-        "17, port = 5432, SOME_UNKNOWN, 1, 0, 0",
-        "16, port = 5432, SOME_UNKNOWN, 2, 0, 0"
+        "17, summarize_wal = on, ALL_KNOWN, STOPS_THE_SUMMARIZER, 1, 1",
+        "17, summarize_wal = off, ALL_KNOWN, STOPS_THE_SUMMARIZER, 1, 0",
+        "17, summarize_wal = on, ALL_KNOWN, HARMLESS, 0, 0",
+        "17, #summarize_wal = on, ALL_KNOWN, STOPS_THE_SUMMARIZER, 0, 0",
+        "17, port = 5432, SOME_UNKNOWN, STOPS_THE_SUMMARIZER, 1, 1",
+        "17, port = 5432, SOME_UNKNOWN, HARMLESS, 0, 0",
+        "16, port = 5432, SOME_UNKNOWN, STOPS_THE_SUMMARIZER, 0, 0"
     })
-    void summarizer_isSwitchedOff_onlyWhereItMayBeOnAndRecoveryLeavesTheTimeline(
-            int postgres, String line, SummarizerSetting.Files files, long timeline, int settings, int notes) {
-        SummarizerSetting found =
-                SummarizerSetting.of(postgres, TimelineId.FIRST, TimelineId.of(timeline), List.of(line + "\n"), files);
+    void summarizer_isSwitchedOff_onlyWhereItMayBeOnAndWouldGetStuck(
+            int postgres,
+            String line,
+            SummarizerSetting.Files files,
+            SummarizerSetting.Recovery recovery,
+            int settings,
+            int notes) {
+        SummarizerSetting found = SummarizerSetting.of(postgres, recovery, List.of(line + "\n"), files);
 
         assertThat(found.settings())
                 .hasSize(settings)
