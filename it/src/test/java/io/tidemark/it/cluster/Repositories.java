@@ -2,7 +2,6 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.SecretBytes;
 import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
@@ -25,6 +24,7 @@ import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
@@ -39,7 +39,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -85,7 +84,7 @@ public final class Repositories {
             PutReceipt receipt = known(objects.put(
                     ObjectNames.manifest(system, new BackupLabel(label)),
                     SealedBody.ofFile(
-                            () -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(text.toByteArray()))),
+                            () -> Buffers.of(text.toByteArray()),
                             digest -> Facts.of("manifest", digest, Instant.now(), "other")
                                     .with("backup", "abandoned"),
                             new Compress(3, Schedulers.parallel()))));

@@ -3,7 +3,6 @@ package io.tidemark.pipeline.archive;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
@@ -11,6 +10,7 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.ObjectName;
@@ -62,6 +62,6 @@ record InheritedHistory(ObjectName object, String text) {
 
     /** Returns the bytes of the file, given. */
     Flux<ByteBuf> content() {
-        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.ISO_8859_1))));
+        return Buffers.of(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -2,8 +2,6 @@ package io.tidemark.pipeline.receive;
 
 import static io.tidemark.pipeline.control.Await.await;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -24,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 
 /**
  * Collects the WAL of one timeline in memory, and stores it in pieces, one after the other. So a crash leaves no hole. A piece never
@@ -189,12 +186,8 @@ final class PieceWriter implements AutoCloseable {
         if (piece.length <= SMALL_BYTES) {
             return SealedBody.ofSmallFrame(small.frame(piece), facts);
         }
-        byte[] frames = await(Buffers.bytes(tools.compress().apply(buffer(piece))));
-        return SealedBody.ofFrames(() -> buffer(frames), () -> facts);
-    }
-
-    private static Flux<ByteBuf> buffer(byte[] bytes) {
-        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(bytes)));
+        byte[] frames = await(Buffers.bytes(tools.compress().apply(Buffers.of(piece))));
+        return SealedBody.ofFrames(() -> Buffers.of(frames), () -> facts);
     }
 
     private Facts facts(ContentDigest digest) {

@@ -10,13 +10,10 @@ import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.catalog.AdmissionMemory;
 import io.tidemark.pipeline.catalog.CaptureMemory;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
-import io.tidemark.pipeline.catalog.sealed.Keyring;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.config.Requirement;
@@ -150,10 +147,7 @@ public final class ArchiveBench implements AutoCloseable {
     }
 
     public Repository repository(String name, ObjectStore store) {
-        RepositoryMarker marker = RepositoryMarker.of(CLUSTER, "0".repeat(32), CLOCK.instant());
-        Keyring keyring = FixedKeyring.lent(keyset, derivations);
-        return new Repository(
-                name, Requirement.REQUIRED, store, marker, keyring, new SealedObjects(store, CLUSTER, keyring, cpu));
+        return FixedKeyring.lent(keyset, derivations).repository(name, store, CLUSTER, CLOCK.instant(), cpu);
     }
 
     WalArchiver archiver() {

@@ -9,14 +9,10 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.sealed.Keyring;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.sinks.ForwardingStore;
@@ -82,14 +78,8 @@ final class PieceWriterTest {
     }
 
     private Mono<Repository> repository(ObjectStore store) {
-        Keyring keyring = FixedKeyring.lent(keyset, keyset.derive(CLUSTER));
-        return Mono.just(new Repository(
-                "any",
-                Requirement.REQUIRED,
-                store,
-                RepositoryMarker.of(CLUSTER, "0".repeat(32), Instant.EPOCH),
-                keyring,
-                new SealedObjects(store, CLUSTER, keyring, Schedulers.immediate())));
+        return Mono.just(FixedKeyring.lent(keyset, keyset.derive(CLUSTER))
+                .repository("any", store, CLUSTER, Instant.EPOCH, Schedulers.immediate()));
     }
 
     @AfterEach

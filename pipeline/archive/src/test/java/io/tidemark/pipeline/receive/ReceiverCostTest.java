@@ -9,17 +9,12 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.layout.TimelineMark;
-import io.tidemark.pipeline.catalog.sealed.Keyring;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
-import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.cloud.CloudSettings;
 import io.tidemark.sinks.testing.cloud.CountingBucket;
 import java.time.Duration;
@@ -51,15 +46,8 @@ final class ReceiverCostTest {
 
     private void open(CloudSettings.Vendor vendor) {
         bucket = new CountingBucket(vendor);
-        ObjectStore store = bucket.store();
-        Keyring keyring = FixedKeyring.lent(keyset, keyset.derive(CLUSTER));
-        repository = new Repository(
-                "aged",
-                Requirement.REQUIRED,
-                store,
-                RepositoryMarker.of(CLUSTER, "0".repeat(32), Instant.EPOCH),
-                keyring,
-                new SealedObjects(store, CLUSTER, keyring, Schedulers.immediate()));
+        repository = FixedKeyring.lent(keyset, keyset.derive(CLUSTER))
+                .repository("aged", bucket.store(), CLUSTER, Instant.EPOCH, Schedulers.immediate());
         targets = Targets.open(List.of(Mono.just(repository)));
     }
 

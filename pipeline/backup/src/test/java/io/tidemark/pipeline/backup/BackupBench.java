@@ -2,7 +2,6 @@ package io.tidemark.pipeline.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -25,6 +24,7 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.MadeWal;
@@ -42,7 +42,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -181,7 +180,7 @@ public final class BackupBench implements AutoCloseable {
                 .put(
                         name,
                         SealedBody.ofFile(
-                                () -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(content))),
+                                () -> Buffers.of(content),
                                 digest -> Facts.of(kind, digest, NOW, "tidemark test"),
                                 new Compress(3, cpu)));
     }

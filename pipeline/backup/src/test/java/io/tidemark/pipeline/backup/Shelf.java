@@ -6,7 +6,6 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -63,13 +62,7 @@ public final class Shelf implements AutoCloseable {
 
     /** Returns the same repository as commands open it, through another store. The shelf closes its keys. */
     public Repository repository(ObjectStore through, Scheduler cpu) {
-        return new Repository(
-                name,
-                Requirement.REQUIRED,
-                through,
-                RepositoryMarker.of(CLUSTER, "0".repeat(32), BackupBench.NOW),
-                keyring,
-                new SealedObjects(through, CLUSTER, keyring, cpu));
+        return keyring.repository(name, through, CLUSTER, BackupBench.NOW, cpu);
     }
 
     public SealedObjects objects() {

@@ -2,7 +2,9 @@ package io.tidemark.pipeline.stage;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -12,7 +14,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
 /**
- * Ends a flow of buffers. Each buffer is released exactly once, also one that is on its way when the caller cancels.
+ * Begins and ends a flow of buffers. Each buffer is released exactly once, also one that is on its way when the caller cancels.
  *
  * <p>Reactor's own {@code doOnDiscard} is not used for buffers: with nested flows it calls both handlers, and operators such as
  * {@code then()} discard buffers that are released already.
@@ -22,6 +24,20 @@ public final class Buffers {
     private static final String DISCARD = "reactor.onDiscard.local";
 
     private Buffers() {}
+
+    /**
+     * Returns a flow of one buffer, which each subscriber gets anew.
+     *
+     * @param bytes lent; they must not change while the flow is used
+     */
+    public static Flux<ByteBuf> of(ByteBuffer bytes) {
+        return Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(bytes)));
+    }
+
+    /** Does the same for an array. */
+    public static Flux<ByteBuf> of(byte[] bytes) {
+        return of(ByteBuffer.wrap(bytes));
+    }
 
     /**
      * Calls {@code use} for each buffer, in order.

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.check.store;
 
 import static io.tidemark.pipeline.keys.Await.one;
 
-import io.netty.buffer.Unpooled;
 import io.tidemark.crypto.keyset.RecoveryPrivateKey;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
@@ -39,6 +38,7 @@ import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
+import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
@@ -56,7 +56,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -178,7 +177,7 @@ public final class Fixture {
                     .put(
                             name,
                             SealedBody.ofFile(
-                                    () -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(content))),
+                                    () -> Buffers.of(content),
                                     digest -> more.apply(Facts.of(kind, digest, Instant.EPOCH, "test")
                                             .with("segmentSize", WalSegmentSize.DEFAULT.bytes())),
                                     new Compress(1, Schedulers.immediate()))));

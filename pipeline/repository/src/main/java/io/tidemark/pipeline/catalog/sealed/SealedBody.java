@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.catalog.sealed;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.stage.ContentDigest;
@@ -83,7 +82,7 @@ public final class SealedBody {
      * @param file lent; it must not change while the body is used
      */
     public static SealedBody ofBytes(ByteBuffer file, Function<ContentDigest, Facts> factsOf, Compress compress) {
-        return ofFile(() -> Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(file))), factsOf, compress);
+        return ofFile(() -> Buffers.of(file), factsOf, compress);
     }
 
     /**
@@ -108,10 +107,7 @@ public final class SealedBody {
      */
     public static SealedBody ofSmallFrame(byte[] frame, Facts facts) {
         return new SealedBody(
-                () -> new Attempt(Flux.defer(() -> Flux.just(Unpooled.wrappedBuffer(frame))), ignoredDigest -> facts),
-                null,
-                Mono.empty(),
-                Source.SMALL_FRAME);
+                () -> new Attempt(Buffers.of(frame), ignoredDigest -> facts), null, Mono.empty(), Source.SMALL_FRAME);
     }
 
     /** Makes a body of the content of another object, which has its facts and its footer already. */

@@ -9,7 +9,6 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
@@ -17,7 +16,6 @@ import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.testing.FixedKeyring;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -59,13 +57,7 @@ public final class MadeArchive implements AutoCloseable {
 
     /** Returns the repository as commands open it. It need not be closed. */
     public Repository repository() {
-        return new Repository(
-                "made",
-                Requirement.REQUIRED,
-                store,
-                new RepositoryMarker(RepositoryMarker.FORMAT, CLUSTER, "0".repeat(32), ARCHIVED),
-                FixedKeyring.lent(keys, derivations),
-                objects());
+        return FixedKeyring.lent(keys, derivations).repository("made", store, CLUSTER, ARCHIVED, cpu);
     }
 
     public Scheduler cpu() {

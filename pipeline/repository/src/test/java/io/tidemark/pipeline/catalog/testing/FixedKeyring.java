@@ -3,8 +3,15 @@ package io.tidemark.pipeline.catalog.testing;
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.seal.SealingKey;
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.sealed.Keyring;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.sinks.ObjectStore;
+import java.time.Instant;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * A keyring whose keys never change.
@@ -25,6 +32,17 @@ public record FixedKeyring(SealingKeyset keyset, KeysetDerivations derivations, 
     /** Returns a keyring that does not close the keys, so that several repositories can share them. */
     public static FixedKeyring lent(SealingKeyset keyset, KeysetDerivations derivations) {
         return new FixedKeyring(keyset, derivations, () -> {});
+    }
+
+    /** Returns a required repository with these keys, as commands open it. */
+    public Repository repository(String name, ObjectStore store, String cluster, Instant created, Scheduler cpu) {
+        return new Repository(
+                name,
+                Requirement.REQUIRED,
+                store,
+                RepositoryMarker.of(cluster, "0".repeat(32), created),
+                this,
+                new SealedObjects(store, cluster, this, cpu));
     }
 
     @Override
