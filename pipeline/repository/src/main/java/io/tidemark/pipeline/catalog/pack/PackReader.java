@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.pack;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.seal.SealGeometry;
 import io.tidemark.crypto.seal.SealHeader;
+import io.tidemark.pipeline.catalog.manifest.ChunkReference;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.stage.Buffers;
@@ -10,7 +11,10 @@ import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.ObjectName;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import reactor.core.publisher.Mono;
 
 /**
@@ -26,6 +30,9 @@ public final class PackReader {
     /** Ranges of this length or more are read without windows. */
     static final int LARGE_BYTES = 128 << 10;
 
+    /** Arrays that are used again are rounded up to this, because ranges differ in length by up to one chunk. */
+    private static final int ARRAY_STEP_BYTES = ChunkReference.MAX_CHUNK_BYTES;
+
     /** Each header has 40 bytes. */
     private static final int HEADERS = 4096;
 
@@ -35,6 +42,12 @@ public final class PackReader {
     private final Map<ObjectName, Mono<SealHeader>> headers = new LinkedHashMap<>(64, 0.75f, /* accessOrder= */ true);
     // Guarded by itself; the least recently used comes first.
     private final Map<Key, Mono<byte[]>> windows = new LinkedHashMap<>(WINDOWS * 2, 0.75f, /* accessOrder= */ true);
+
+    /**
+     * Arrays that {@link #during} has finished with; at most one for each turn. They live too long for the young generation, so new ones
+     * would fill the old one with garbage.
+     */
+    private final Queue<byte[]> spare = new ConcurrentLinkedQueue<>();
 
     private record Key(ObjectName pack, long window) {}
 
@@ -48,13 +61,22 @@ public final class PackReader {
      * Reads a range and uses it at once. Other than {@link #read}, this counts a large range as held in memory until it has
      * been used.
      *
-     * @param use must not read from a pack
+     * @param use gets an array that begins with the range, lent until the returned {@code Mono} completes; must not read from a pack
      */
     public Mono<Void> during(ObjectName pack, ByteRange range, long sealedLength, Function<byte[], Mono<Void>> use) {
         if (range.length() < LARGE_BYTES) {
             return read(pack, range, sealedLength).flatMap(use);
         }
-        return turns.during(() -> collected(pack, range, sealedLength).flatMap(use));
+        // After a failure or a cancel, a thread may still read the array. So only a success gives it back.
+        return turns.during(() -> collected(pack, range, sealedLength, this::spareArray)
+                .flatMap(bytes -> use.apply(bytes).doOnSuccess(used -> spare.add(bytes))));
+    }
+
+    private byte[] spareArray(int leastLength) {
+        byte[] known = spare.poll();
+        return known != null && known.length >= leastLength
+                ? known
+                : new byte[leastLength + Math.floorMod(-leastLength, ARRAY_STEP_BYTES)];
     }
 
     /**
@@ -153,10 +175,11 @@ public final class PackReader {
     }
 
     private Mono<byte[]> direct(ObjectName pack, ByteRange range, long sealedLength) {
-        return turns.during(() -> collected(pack, range, sealedLength));
+        return turns.during(() -> collected(pack, range, sealedLength, byte[]::new));
     }
 
-    private Mono<byte[]> collected(ObjectName pack, ByteRange range, long sealedLength) {
+    /** @param arrays is asked again for each attempt, with the length of the range */
+    private Mono<byte[]> collected(ObjectName pack, ByteRange range, long sealedLength, IntFunction<byte[]> arrays) {
         if (!isWithin(range, sealedLength)) {
             return Mono.error(
                     new IntegrityFailed(pack + " of " + sealedLength + " bytes cannot hold " + range + " of content"));
@@ -167,7 +190,7 @@ public final class PackReader {
                                 header(found)
                                         .flatMapMany(header ->
                                                 objects.exactly().content(found, header, range, sealedLength)),
-                                () -> new Collected(pack, range),
+                                () -> new Collected(pack, range, arrays.apply(Math.toIntExact(range.length()))),
                                 Collected::add)
                         .map(Collected::bytes));
     }
@@ -179,15 +202,15 @@ public final class PackReader {
         private final byte[] bytes;
         private int length;
 
-        Collected(ObjectName pack, ByteRange range) {
+        Collected(ObjectName pack, ByteRange range, byte[] bytes) {
             this.pack = pack;
             this.range = range;
-            this.bytes = new byte[Math.toIntExact(range.length())];
+            this.bytes = bytes;
         }
 
         void add(ByteBuf buffer) {
             int more = buffer.readableBytes();
-            if (more > bytes.length - length) {
+            if (more > range.length() - length) {
                 throw new IntegrityFailed(pack + " gave more than its " + range);
             }
             buffer.readBytes(bytes, length, more);
@@ -195,7 +218,7 @@ public final class PackReader {
         }
 
         byte[] bytes() {
-            if (length != bytes.length) {
+            if (length != range.length()) {
                 throw new IntegrityFailed(pack + " gave only " + length + " bytes of its " + range);
             }
             return bytes;
