@@ -1,10 +1,15 @@
 package io.tidemark.pipeline.restore;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -94,6 +99,48 @@ final class OldWalTest {
         assertThat(data.resolve("pg_wal/archive_status/00000002.history.ready")).exists();
         assertThat(ProvidedWal.has(data, new WalFileName.History(Wal.timeline(2))))
                 .isTrue();
+    }
+
+    /** The repository cannot put the first segment of timeline 2 together from the pieces of timeline 1, because it lacks the history file. */
+    @Test
+    void twoPromotionsAfterStreamedWal_ofWhichNothingIsArchived_leadToATimeBeforeThem() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        Lsn first = wal.position();
+        stream();
+        wal.commit(702, TWO.plusSeconds(30));
+        Lsn second = wal.position();
+        leaveAs("000000020000000000000002.partial", 2, "1\t" + first + "\tpromoted\n");
+        wal.commit(703, TWO.plusSeconds(40));
+        leaveAs("000000030000000000000002", 3, "1\t" + first + "\tpromoted\n2\t" + second + "\tpromoted\n");
+
+        RestorePlan plan = plan(request().withTarget(new RecoveryTarget.Time(TWO.plusSeconds(25))));
+
+        assertThat(plan.settings()).contains(new ServerSetting("recovery_target_timeline", "3"));
+        assertThat(plan.through()).contains(FIRST);
+    }
+
+    /** PostgreSQL would ask for the segment of timeline 1, and get the pieces with the commit that timeline 2 has left out. */
+    @Test
+    void streamedWalBehindTheBranchPoint_isNotReplayed_ifTheRepositoryLacksTheHistoryFile() throws IOException {
+        wal.commit(701, TWO.plusSeconds(20));
+        Lsn branch = wal.commit(702, TWO.plusSeconds(30));
+        stream();
+        String second = "1\t" + branch + "\tbefore transaction 702\n";
+        leaveAs("000000020000000000000002.partial", 2, second);
+        leaveAs("000000030000000000000002", 3, second + "2\t" + branch.plus(8) + "\tpromoted\n");
+
+        assertThat(plan(request().withTimeline(Wal.timeline(2))).settings())
+                .contains(new ServerSetting("recovery_target_lsn", branch.toString()));
+    }
+
+    @Test
+    void streamedWalBehindTheBranchPoint_isNotReplayed_ifThatIsTheStartOfASegment() {
+        wal.commit(701, TWO.plusSeconds(20));
+        stream();
+        cluster.repository().history(2, "1\t0/200000\tbefore transaction 701\n");
+
+        assertThat(plan(request().withTimeline(Wal.timeline(2))).settings())
+                .contains(new ServerSetting("recovery_target_lsn", "0/200000"));
     }
 
     /** At a promotion, PostgreSQL recycles the later segments of the old timeline. One may get the name of its own position. */
@@ -353,6 +400,27 @@ final class OldWalTest {
         Files.move(data.resolve("pg_wal").resolve(SECOND), data.resolve("pg_wal/000000020000000000000002"));
         Path history = Files.writeString(data.resolve("pg_wal/00000002.history"), "1\t0/200000\tpromoted\n");
         Files.setLastModifiedTime(history, FileTime.from(time.minusSeconds(1)));
+    }
+
+    /** Archives the first segment, and stores what is written of the second as a streamed piece. */
+    private void stream() {
+        SortedMap<WalSegmentName, byte[]> segments = cluster.segments();
+        cluster.archive(segments.firstKey(), segments.get(segments.firstKey()));
+        Lsn start = segments.lastKey().start(WalSegmentSize.MIN);
+        await(SmallDocuments.put(
+                cluster.repository().objects(),
+                ObjectNames.streamPiece(LoggedCluster.SYSTEM, Wal.timeline(1), start, wal.position()),
+                StreamedSegments.KIND,
+                Arrays.copyOf(
+                        segments.get(segments.lastKey()), (int) wal.position().distanceFrom(start)),
+                TestRepository.ARCHIVED));
+    }
+
+    /** Leaves the last segment in {@code pg_wal} as a file of a later timeline, with that timeline's history file. */
+    private void leaveAs(String file, int timeline, String history) throws IOException {
+        SortedMap<WalSegmentName, byte[]> segments = cluster.segments();
+        Files.write(data.resolve("pg_wal").resolve(file), segments.get(segments.lastKey()));
+        Files.writeString(data.resolve("pg_wal").resolve(Wal.timeline(timeline) + ".history"), history);
     }
 
     /** Archives the first segments, and leaves the others in {@code pg_wal}. */

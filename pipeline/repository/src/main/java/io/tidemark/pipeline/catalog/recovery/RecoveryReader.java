@@ -19,6 +19,7 @@ import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,12 +96,9 @@ public final class RecoveryReader {
     public static SegmentRuns wal(Inventory system, WalSegmentSize size, Collection<StoredHistory> histories) {
         SegmentRuns wal = system.segments().copy();
         wal.leaveOut(size);
-        system.streamed()
-                .addTo(
-                        wal,
-                        size,
-                        system.normalSegments()::contains,
-                        histories.stream().map(StoredHistory::history).toList());
+        List<TimelineHistory> stored =
+                histories.stream().map(StoredHistory::history).toList();
+        system.streamed().addTo(wal, size, system.normalSegments()::contains, stored, stored);
         return wal;
     }
 

@@ -129,13 +129,17 @@ public final class StreamedWal {
     /**
      * Adds the segments that only the pieces hold to those that a recovery can read. Recovery ends in an unfinished segment. So such a
      * segment counts only if nothing shows that its timeline went on; otherwise it is a gap.
+     *
+     * @param stored the history files in the repository. Only they let it put a segment together from the pieces of the parent timeline
+     * @param histories these, and all others that are known
      */
     public void addTo(
             SegmentRuns wal,
             WalSegmentSize size,
             Predicate<WalSegmentName> isArchived,
+            Collection<TimelineHistory> stored,
             Collection<TimelineHistory> histories) {
-        List<Part> parts = parts(size, isArchived, histories);
+        List<Part> parts = parts(size, isArchived, stored);
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);
             WalSegmentName segment = part.segment();

@@ -87,7 +87,7 @@ final class StreamedWalTest {
 
     private WalReach reach(TimelineHistory history) {
         SegmentRuns wal = archived.copy();
-        streamed.addTo(wal, SIZE, archived::contains, List.of(history));
+        streamed.addTo(wal, SIZE, archived::contains, List.of(history), List.of(history));
         return WalReach.along(TimelinePath.of(history), at(1), SIZE, wal);
     }
 

@@ -1,5 +1,7 @@
 package io.tidemark.pipeline.restore.draft;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalLocation;
@@ -176,12 +178,15 @@ public record Draft(
         return choice.path().legs().stream()
                 .filter(leg -> leg.timeline().compareTo(at) >= 0
                         && leg.timeline().compareTo(missing.timeline()) < 0
-                        && system.wal().contains(missing.withTimeline(leg.timeline()))
-                        && system.wal()
-                                .unfinishedEnd(missing.withTimeline(leg.timeline()))
-                                .isEmpty())
+                        && goesOnIn(missing.withTimeline(leg.timeline()), requireNonNull(leg.end())))
                 .reduce((older, newer) -> newer)
                 .flatMap(leg -> Optional.ofNullable(leg.end()));
+    }
+
+    /** Whether recovery would get WAL from behind a branch point in this segment. archive-get also delivers one that is streamed in part. */
+    private boolean goesOnIn(WalSegmentName segment, Lsn branch) {
+        return system.wal().contains(segment)
+                && system.wal().unfinishedEnd(segment).map(branch::isBefore).orElse(true);
     }
 
     /** Returns {@link #archivedThrough}, without a last segment of which only the beginning was streamed. */

@@ -141,9 +141,9 @@ public final class RestorePlanner {
         UnarchivedWal found =
                 new WalSurvey(destination, source, cluster.system(), newest, cluster.histories(), oldKeys, files).run();
         cluster.system().add(found, cluster.segmentSize());
+        cluster.system().addStreamed(cluster.histories(), cluster.segmentSize());
         Map<TimelineId, StoredHistory> all = new HashMap<>(cluster.histories());
         all.putAll(found.timelines());
-        cluster.system().addStreamed(all, cluster.segmentSize());
         return cluster.withHistories(all);
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.timeline.Timelines;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.unarchived.UnarchivedWal;
+import io.tidemark.pipeline.wal.TimelineHistory;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,15 +141,17 @@ public final class Restorable {
         }
     }
 
-    /** Adds the segments that only streamed pieces hold. This comes last, because any later segment turns an unfinished one into a gap. */
+    /**
+     * Adds the segments that only streamed pieces hold. This comes last, because any later segment turns an unfinished one into a gap.
+     *
+     * @param histories those of the repository, without those of the old cluster
+     */
     public void addStreamed(Map<TimelineId, StoredHistory> histories, WalSegmentSize size) {
-        inventory
-                .streamed()
-                .addTo(
-                        wal,
-                        size,
-                        inventory.normalSegments()::contains,
-                        histories.values().stream().map(StoredHistory::history).toList());
+        List<TimelineHistory> stored =
+                histories.values().stream().map(StoredHistory::history).toList();
+        List<TimelineHistory> all = new ArrayList<>(stored);
+        unarchived.timelines().values().forEach(own -> all.add(own.history()));
+        inventory.streamed().addTo(wal, size, inventory.normalSegments()::contains, stored, all);
     }
 
     /** Adds the segments that only the cluster has which a restore replaces. */
