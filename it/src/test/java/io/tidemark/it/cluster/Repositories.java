@@ -24,7 +24,6 @@ import io.tidemark.pipeline.keys.provider.FetchedKey;
 import io.tidemark.pipeline.keys.provider.KeyProvider;
 import io.tidemark.pipeline.keys.provider.KeyReference;
 import io.tidemark.pipeline.keys.provider.KeyState;
-import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
@@ -83,8 +82,8 @@ public final class Repositories {
             text.writeBytes(ManifestLineWriter.write(writer.footer()));
             PutReceipt receipt = known(objects.put(
                     ObjectNames.manifest(system, new BackupLabel(label)),
-                    SealedBody.ofFile(
-                            () -> Buffers.of(text.toByteArray()),
+                    SealedBody.ofBytes(
+                            ByteBuffer.wrap(text.toByteArray()),
                             digest -> Facts.of("manifest", digest, Instant.now(), "other")
                                     .with("backup", "abandoned"),
                             new Compress(3, Schedulers.parallel()))));

@@ -24,7 +24,6 @@ import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.keys.provider.FileKeyProvider;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
-import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.tde.PrincipalKeys;
 import io.tidemark.pipeline.wal.MadeWal;
@@ -32,6 +31,7 @@ import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -179,8 +179,8 @@ public final class BackupBench implements AutoCloseable {
         return shelf.objects()
                 .put(
                         name,
-                        SealedBody.ofFile(
-                                () -> Buffers.of(content),
+                        SealedBody.ofBytes(
+                                ByteBuffer.wrap(content),
                                 digest -> Facts.of(kind, digest, NOW, "tidemark test"),
                                 new Compress(3, cpu)));
     }

@@ -38,7 +38,6 @@ import io.tidemark.pipeline.maintenance.init.InitAdmission;
 import io.tidemark.pipeline.maintenance.init.InitTarget;
 import io.tidemark.pipeline.maintenance.init.Initialise;
 import io.tidemark.pipeline.maintenance.keyset.KeyRoot;
-import io.tidemark.pipeline.stage.Buffers;
 import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.ObjectStore;
@@ -47,6 +46,7 @@ import io.tidemark.sinks.s3.WriteOptions;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -176,8 +176,8 @@ public final class Fixture {
                     .objects()
                     .put(
                             name,
-                            SealedBody.ofFile(
-                                    () -> Buffers.of(content),
+                            SealedBody.ofBytes(
+                                    ByteBuffer.wrap(content),
                                     digest -> more.apply(Facts.of(kind, digest, Instant.EPOCH, "test")
                                             .with("segmentSize", WalSegmentSize.DEFAULT.bytes())),
                                     new Compress(1, Schedulers.immediate()))));

@@ -6,7 +6,6 @@ import io.tidemark.crypto.keyset.PageDigests;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
-import io.tidemark.pipeline.catalog.RepositoryMarker;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
@@ -17,7 +16,6 @@ import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.WalState;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.stage.ContentDigest;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
@@ -70,13 +68,8 @@ public final class TestRepository {
 
     /** Returns the same repository as a server that archives opens it. The caller closes it. */
     public Repository opened() {
-        return new Repository(
-                "local",
-                Requirement.REQUIRED,
-                store,
-                new RepositoryMarker(RepositoryMarker.FORMAT, CLUSTER, "0".repeat(32), ARCHIVED),
-                FixedKeyring.lent(keyset, keyring.derivations()),
-                objects);
+        return FixedKeyring.lent(keyset, keyring.derivations())
+                .repository("local", store, CLUSTER, ARCHIVED, Schedulers.immediate());
     }
 
     public SealedObjects objects(ObjectStore through) {
