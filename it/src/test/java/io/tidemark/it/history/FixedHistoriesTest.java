@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -130,7 +129,7 @@ final class FixedHistoriesTest {
             Writes.transaction(history, 600);
             Accidents.promote(history);
             production.crash();
-            push(production, "00000002.history");
+            production.push("00000002.history");
             new Restores(history).replace(delta(history), Target.head(history, 2));
         });
     }
@@ -148,47 +147,9 @@ final class FixedHistoriesTest {
                 Writes.transaction(history, 5);
             }
             production.crash();
-            push(production, "00000003.history");
+            production.push("00000003.history");
             new Restores(history).replace(delta(history), Target.head(history, 3));
         });
-    }
-
-    /** Timeline 2 begins with a new segment and has none in the archive, so PostgreSQL asks for that of timeline 1, which was streamed. */
-    @Test
-    void streamedCommitThatARestoreHasLeftOut_isNotInACopyOfTheNewTimeline() throws Exception {
-        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
-        Layout layout = new Layout(Layout.Wal.PLAIN, false, false, List.of("first"), false, true, 2, encrypted);
-        histories.run(4, layout, history -> {
-            Production production = history.production();
-            Writes.transaction(history, 5);
-            List<CommitLedger.Commit> kept = List.of(history.ledger().head());
-            history.archiveEverything();
-            production.outage(Production.Outage.ARCHIVING);
-            production.cluster().killDaemons();
-            String branch = Cluster.text(
-                    production.session(),
-                    "SELECT lsn - file_offset FROM pg_current_wal_insert_lsn() lsn, pg_walfile_name_offset(lsn)");
-            try (WalReceiver receiver = WalReceiver.start(production.cluster(), production.server())) {
-                WalReceiver.awaitStored(production.session());
-                Writes.transaction(history, 5);
-                WalReceiver.awaitStored(production.session());
-                history.note(receiver.kill());
-            }
-            WalReceiver.dropSlot(production.session());
-            production.crash();
-            Restores restores = new Restores(history);
-            restores.replace(
-                    delta(history, "--lsn", branch, "--exclusive"), new Target(List.of(), kept, 1, any -> true));
-            push(production, "00000002.history");
-
-            restores.copy(new Target(List.of("--timeline", "2"), kept, 2, any -> true));
-        });
-    }
-
-    private static void push(Production production, String file) {
-        Programs.Outcome pushed =
-                production.cluster().product().in(production.data()).run("archive-push", "pg_wal/" + file);
-        assertThat(pushed.exit()).as(pushed.said()).isZero();
     }
 
     /** The last archived segment was archived after the target's time, but the commit is in the next one. */

@@ -1,5 +1,7 @@
 package io.tidemark.it.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.MajorUpgrade;
 import io.tidemark.it.cluster.Mounts;
@@ -364,5 +366,11 @@ final class Production implements AutoCloseable {
         if (kms != null) {
             kms.close();
         }
+    }
+
+    /** Archives one file of {@code pg_wal} by hand. */
+    void push(String file) {
+        Programs.Outcome pushed = cluster().product().in(data()).run("archive-push", "pg_wal/" + file);
+        assertThat(pushed.exit()).as(pushed.said()).isZero();
     }
 }

@@ -55,23 +55,28 @@ final class Standbys {
     }
 
     private static PostgresServer started(History history) throws IOException, SQLException {
-        Production production = history.production();
         // On one host, the standby cannot replay the creation of a tablespace: the directory is the primary's.
         Backups.online(history);
         history.archiveEverything();
+        return restored(history, history.production().newName("standby"));
+    }
+
+    /** Makes a standby from what the repositories have now, and starts it. */
+    static PostgresServer restored(History history, String name, String... more) throws IOException {
+        Production production = history.production();
         List<String> options = History.words(
                 List.of("--standby"), "--primary", production.cluster().connection(production.server()));
+        options.addAll(List.of(more));
         if (history.layout().encrypted() && history.random().nextBoolean()) {
             options.add("--new-internal-keys");
         }
-        PostgresServer standby =
-                new Restores(history).beside(production.newName("standby"), options.toArray(String[]::new));
+        PostgresServer standby = new Restores(history).beside(name, options.toArray(String[]::new));
         production.linkConfiguration(standby.dataDirectory());
         standby.start();
         return standby;
     }
 
-    private static void catchUp(History history, Connection standby) throws SQLException {
+    static void catchUp(History history, Connection standby) throws SQLException {
         String lsn = Cluster.text(history.production().session(), "SELECT pg_current_wal_flush_lsn()");
         Cluster.await(standby, "SELECT pg_last_wal_replay_lsn() >= '" + lsn + "'", "the standby has caught up");
         assertThat(Contents.of(standby))

@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.segments.WalState;
 import io.tidemark.pipeline.event.Event;
@@ -33,6 +35,7 @@ import reactor.core.scheduler.Scheduler;
  * Writes a file from a repository to the place that PostgreSQL has asked for. No other class of archive-get writes into the
  * data directory. On its way a file passes these steps:
  * <ol>
+ * <li>A segment of an earlier timeline is cut where the server's timeline has left it: see {@link BranchPoints}.
  * <li>{@link ReplayRewriting} changes the WAL of a restored copy, where its tablespaces or its principal key are not those of
  * the origin.
  * <li>WAL for a server that encrypts is encrypted as the server's own pg_tde would have done it, by the ranges in this data
@@ -81,7 +84,8 @@ final class Delivery {
      *
      * @param admission decides, when the file has been written, whether it may still be put at its destination
      */
-    Mono<Void> write(FoundFile found, FetchRequest request, Admission admission) {
+    Mono<Void> write(FoundFile stored, FetchRequest request, Admission admission) {
+        FoundFile found = untilBranchPoint(stored, request);
         return Mono.defer(() -> {
                     DurableFile file = destination(
                             request,
@@ -99,7 +103,8 @@ final class Delivery {
     }
 
     /** Writes a segment that PostgreSQL has not asked for yet, and does not make it durable. Fails if it is too early for that. */
-    Mono<Void> writeAhead(FoundFile found, FetchRequest request) {
+    Mono<Void> writeAhead(FoundFile stored, FetchRequest request) {
+        FoundFile found = untilBranchPoint(stored, request);
         return Mono.defer(() -> {
                     DurableFile file = destination(request, Synchronising.BY_ITS_READER, Admission.always());
                     return rewriting.writeAhead(
@@ -108,6 +113,15 @@ final class Delivery {
                             rewritten -> file.write(content(request.file(), rewritten, found)));
                 })
                 .then(reported(found, request));
+    }
+
+    private FoundFile untilBranchPoint(FoundFile found, FetchRequest request) {
+        WalSegmentSize size = origin.segmentSize();
+        return request.branchPoints()
+                .endIn(request.file(), size)
+                .map(end ->
+                        found.endingAt(request.file().segment().orElseThrow().start(size), end))
+                .orElse(found);
     }
 
     private Mono<Void> reported(FoundFile found, FetchRequest request) {

@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
@@ -101,6 +103,11 @@ public record Origin(Path directory, SystemIdentifier system, WalSegmentSize seg
             }
         }
         throw new IntegrityFailed(file + " cannot be read after " + READS + " attempts", torn);
+    }
+
+    /** Returns where earlier timelines end for this server, when it asks for a file of this timeline. See {@link FollowedTimeline}. */
+    public BranchPoints branchPoints(TimelineId asked) {
+        return FollowedTimeline.branchPoints(this, asked);
     }
 
     boolean isStandby() {

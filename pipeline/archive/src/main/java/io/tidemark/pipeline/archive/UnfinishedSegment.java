@@ -78,13 +78,17 @@ final class UnfinishedSegment {
         Lsn streamed = best == null ? start : best.cover().end();
         return ownEnd(segment).flatMap(own -> {
             if (own.isBefore(needed) && streamed.isBefore(needed)) {
+                if (own.equals(Lsn.INVALID) && request.branchPoints().isInherited(segment.timeline(), needed)) {
+                    // PostgreSQL asks for the segment of the parent timeline next, which must then have this WAL.
+                    return Mono.empty();
+                }
                 return Mono.just(new Answer.InDoubt(
                         repository,
                         Answer.Doubt.WRONG,
                         new IntegrityFailed(
-                                "the streamed WAL of " + segment + " ends at " + streamed
+                                "the WAL of " + segment + " ends at " + streamed
                                         + ", but the restore that wrote --streamed " + needed + " needs it up to there",
-                                "pieces were deleted since the restore: does another repository have them?")));
+                                "WAL was deleted since the restore: does another repository have it?")));
             }
             return best != null && own.isBefore(streamed) ? deliver(best, delivery) : Mono.empty();
         });
@@ -101,7 +105,7 @@ final class UnfinishedSegment {
                         ObjectMissing.class, deleted -> Mono.just(new Answer.InDoubt(name, Answer.Doubt.GAP, deleted)));
     }
 
-    /** Emits up to where the server's own file of the segment was written. A recycled file has nothing of it. */
+    /** Emits up to where the server's own file of the segment was written. A recycled file has nothing of it. {@link Lsn#INVALID} if there is no file. */
     private Mono<Lsn> ownEnd(WalSegmentName segment) {
         Path file = origin.directory().resolve("pg_wal").resolve(segment.toString());
         return Mono.fromCallable(() -> Files.isRegularFile(file))

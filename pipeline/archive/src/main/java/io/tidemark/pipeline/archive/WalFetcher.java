@@ -35,6 +35,7 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Fetches one file for PostgreSQL: {@code archive-get}. The way of a file:
  * <ol>
+ * <li>A segment is absent if the server's timeline has branched off before it, whatever the repositories have.
  * <li>The repositories are asked one after the other. None waits longer than {@link #HEAD_START} for one before it that does
  * not answer.
  * <li>{@link RepositorySearch} looks for the file in one repository, under every name that it may have there.
@@ -108,6 +109,9 @@ public final class WalFetcher {
     public Mono<Answer> fetch(FetchRequest request, Admission admission) {
         return Mono.defer(() -> {
             server.requireNoWrapper(request.destination());
+            if (isLeftOut(request)) {
+                return Mono.just(new Answer.Absent());
+            }
             long until = now() + settings.patience().toMillis();
             return askUntilSure(request, admission, FIRST_PAUSE, until);
         });
@@ -134,6 +138,9 @@ public final class WalFetcher {
 
     /** Does the same into the file that the request names, as the server will read it. Returns whether it is there. */
     public Mono<Boolean> aheadIntoFile(FetchRequest request) {
+        if (isLeftOut(request)) {
+            return Mono.just(false);
+        }
         return inTurn(repository -> repository
                         .use(opened -> search(opened, request, found -> delivery.writeAhead(found, request))
                                 .deliverIfFound())
@@ -150,6 +157,10 @@ public final class WalFetcher {
      * @return fails if the file could not be written, or has to be read a second time. Then {@link #fetch} it
      */
     public Mono<Answer> deliver(HeldSegment held, FetchRequest request, Admission admission) {
+        if (isLeftOut(request)) {
+            held.close();
+            return Mono.just(new Answer.Absent());
+        }
         return Mono.defer(() -> {
                     server.requireNoWrapper(request.destination());
                     return delivery.write(held.found(), request, admission);
@@ -183,6 +194,10 @@ public final class WalFetcher {
         if (streaming != null) {
             streaming.end(answer);
         }
+    }
+
+    private boolean isLeftOut(FetchRequest request) {
+        return request.branchPoints().leavesOut(request.file(), origin.segmentSize());
     }
 
     private RepositorySearch search(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.archive.request.BranchPoints;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.sealed.Facts;
@@ -139,7 +140,8 @@ final class StreamedFetchTest {
                 Path.of("pg_wal", "RECOVERYXLOG"),
                 null,
                 ChosenBranch.none(),
-                NAME.start(SIZE).plus(HALF));
+                NAME.start(SIZE).plus(HALF),
+                BranchPoints.none());
 
         assertThat(why(bench.fetcher().fetch(planned).block())).contains("--streamed");
         stream(first, 0, 8192);

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.restore;
 import io.tidemark.pipeline.catalog.manifest.FilePath;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.text.UtcTime;
+import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.restore.directory.SmallConfiguration;
 import io.tidemark.pipeline.restore.directory.TablespaceMap;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
@@ -50,9 +51,16 @@ public final class OwnFiles {
         own += plan.survey().header().backupLabel() == null ? 0 : 1;
         own += plan.survey().header().tablespaceMap() == null ? 0 : 1;
         own += plan.draft().branch().chosen().isNone() ? 0 : 1;
+        own += needsTimeline(plan) ? 1 : 0;
         Set<String> names = new HashSet<>(plan.config().namesAtTop(plan.places().root(), plan.survey()::isAtTop));
         small(plan).keySet().forEach(path -> names.add(path.name()));
         return own + names.size();
+    }
+
+    /** PostgreSQL reaches a target at the branch point only at the next record, so archive-get must then deliver that one too. */
+    private static boolean needsTimeline(RestorePlan plan) {
+        return !plan.draft().backup().timeline().equals(plan.draft().path().timeline())
+                && !plan.hasTargetAtBranchPoint();
     }
 
     private static Map<FilePath, String> small(RestorePlan plan) {
@@ -96,6 +104,11 @@ public final class OwnFiles {
         ChosenBranch branch = plan.draft().branch().chosen();
         if (!branch.isNone()) {
             root.write(RestoredPaths.BRANCH, branch.content());
+        }
+        if (needsTimeline(plan)) {
+            root.write(
+                    RestoredPaths.TIMELINE,
+                    RestoredTimeline.content(plan.draft().path().timeline()));
         }
         for (Map.Entry<FilePath, String> file : small(plan).entrySet()) {
             root.write(file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));

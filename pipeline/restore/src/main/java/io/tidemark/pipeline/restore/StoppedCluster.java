@@ -60,7 +60,7 @@ public final class StoppedCluster {
         // A disk of its own that the restored cluster does not use stays as it is.
         boolean cleared = old.startsWith(root) || old.equals(restored);
         boolean replaysAll = plan.request().goal().target().kind() == RecoveryTarget.Kind.LATEST
-                && plan.draft().requiredEnd().isEmpty();
+                && plan.draft().branchPoint().isEmpty();
         List<Path> removed = new ArrayList<>(wal.leftOut());
         List<Path> overwritten = new ArrayList<>();
         wal.files().forEach((name, file) -> {

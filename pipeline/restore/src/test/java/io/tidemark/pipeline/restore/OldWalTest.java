@@ -14,6 +14,8 @@ import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
+import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
+import io.tidemark.pipeline.restore.plan.PatroniSigns;
 import io.tidemark.pipeline.restore.plan.RestorePlan;
 import io.tidemark.pipeline.restore.replace.OldWalCheck;
 import io.tidemark.pipeline.restore.request.Destination.Onto;
@@ -129,8 +131,7 @@ final class OldWalTest {
         leaveAs("000000020000000000000002.partial", 2, second);
         leaveAs("000000030000000000000002", 3, second + "2\t" + branch.plus(8) + "\tpromoted\n");
 
-        assertThat(plan(request().withTimeline(Wal.timeline(2))).settings())
-                .contains(new ServerSetting("recovery_target_lsn", branch.toString()));
+        assertCutAt(branch);
     }
 
     @Test
@@ -139,8 +140,63 @@ final class OldWalTest {
         stream();
         cluster.repository().history(2, "1\t0/200000\tbefore transaction 701\n");
 
-        assertThat(plan(request().withTimeline(Wal.timeline(2))).settings())
-                .contains(new ServerSetting("recovery_target_lsn", "0/200000"));
+        assertCutAt(Lsn.parse("0/200000"));
+    }
+
+    /** PostgreSQL reads this file without archive-get. It reaches the target only at the record behind it, which must not be cut off. */
+    @Test
+    void oldClustersWalBehindTheBranchPoint_isKeptFromReplayByATarget() throws IOException {
+        Lsn branch = branchBeforeTheLastCommit();
+        leave(1);
+
+        Files.writeString(data.resolve(RestoredTimeline.FILE), "1\n");
+
+        RestorePlan plan = plan(request().withTimeline(Wal.timeline(2)));
+
+        assertThat(plan.settings())
+                .contains(
+                        new ServerSetting("recovery_target_lsn", branch.toString()),
+                        new ServerSetting("recovery_target_inclusive", "off"));
+        Running.run(plan);
+        assertThat(data.resolve(RestoredTimeline.FILE)).doesNotExist();
+    }
+
+    @Test
+    void targetAtTheBranchPoint_isNotLeftToPatroni() throws IOException {
+        branchBeforeTheLastCommit();
+        leave(1);
+        Files.writeString(data.resolve(PatroniSigns.FILE), "{}");
+        RestorePlan plan = plan(request());
+
+        assertThatThrownBy(() -> PatroniSigns.requireTargetSafe(plan))
+                .hasMessageContaining("removes the recovery target");
+    }
+
+    @Test
+    void oldClustersWalBehindTheBranchPoint_isNotLeftForReplay_ifTheRepositoryHasItToo() throws IOException {
+        Lsn branch = branchBeforeTheLastCommit();
+        leave(0);
+        leave(2);
+
+        assertCutAt(branch);
+    }
+
+    /** Lets the repository know a timeline 2 without WAL. Returns where it begins. */
+    private Lsn branchBeforeTheLastCommit() {
+        wal.commit(701, TWO.plusSeconds(20));
+        Lsn branch = wal.commit(702, TWO.plusSeconds(30));
+        cluster.repository().history(2, "1\t" + branch + "\tbefore transaction 702\n");
+        return branch;
+    }
+
+    /** Restores timeline 2. archive-get must deliver timeline 1 up to the branch point, and {@code pg_wal} must not have more. */
+    private void assertCutAt(Lsn branch) {
+        RestorePlan plan = plan(request().withTimeline(Wal.timeline(2)));
+        Running.run(plan);
+
+        assertThat(plan.settings().get(0).value()).contains(" --streamed " + branch + " ");
+        assertThat(data.resolve(RestoredTimeline.FILE)).hasContent("2");
+        assertThat(data.resolve("pg_wal").resolve(SECOND)).doesNotExist();
     }
 
     /** At a promotion, PostgreSQL recycles the later segments of the old timeline. One may get the name of its own position. */

@@ -237,12 +237,9 @@ final class RestoreTest {
         repository.wal(2, 5, 5);
         RestorePlan later = plan(RestoreRequest.latest(target));
 
-        assertThat(young.settings())
-                .contains(
-                        new ServerSetting("recovery_target_lsn", "0/5000100"),
-                        new ServerSetting("recovery_target_inclusive", "off"),
-                        new ServerSetting("recovery_target_action", "promote"),
-                        new ServerSetting("recovery_target_timeline", "2"));
+        assertThat(young.settings().get(0).value())
+                .contains(" --through 000000010000000000000004 --streamed 0/5000100 ");
+        assertThat(young.settings()).contains(new ServerSetting("recovery_target_timeline", "2"));
         assertThat(young.notes()).anySatisfy(note -> assertThat(note).contains("recovery ends where it begins"));
         assertThat(later.settings()).contains(new ServerSetting("recovery_target_lsn", ""));
     }

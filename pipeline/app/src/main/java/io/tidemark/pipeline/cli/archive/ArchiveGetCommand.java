@@ -65,7 +65,7 @@ public final class ArchiveGetCommand implements Verb {
     @Option(
             names = "--streamed",
             paramLabel = "LSN",
-            description = "Streamed WAL goes at least up to this position. Written by restore.")
+            description = "The last WAL goes at least up to this position. Written by restore.")
     @Nullable
     String streamed;
 
@@ -178,15 +178,17 @@ public final class ArchiveGetCommand implements Verb {
      * then the file in its data directory says which branch it follows. Blocks.
      */
     private FetchRequest request(Origin origin) {
+        WalFileName asked = WalFileName.parse(file)
+                .orElseThrow(() -> new UsageError("'" + file + "' is not a file that PostgreSQL asks for"));
         return new FetchRequest(
-                WalFileName.parse(file)
-                        .orElseThrow(() -> new UsageError("'" + file + "' is not a file that PostgreSQL asks for")),
+                asked,
                 Path.of(path),
                 through == null ? null : WalSegmentName.parse(through),
                 branch == null
                         ? ChosenBranch.in(origin.directory())
                         : ChosenBranch.at(origin.directory().resolve(branch)),
-                streamed == null ? null : position(streamed));
+                streamed == null ? null : position(streamed),
+                origin.branchPoints(asked.timeline()));
     }
 
     /** History files are always fetched, because a server that is promoted must see which timelines are taken. */

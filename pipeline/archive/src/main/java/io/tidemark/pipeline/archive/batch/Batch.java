@@ -12,6 +12,7 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.pgwal.ReadyFiles;
+import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
@@ -125,13 +126,10 @@ public final class Batch {
                 Path.of(TdeFiles.DIRECTORY, TdeFiles.WAL_KEYS),
                 Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
                 Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
-                Path.of(RestoredTablespaces.FILE));
+                Path.of(RestoredTablespaces.FILE),
+                Path.of(RestoredTimeline.FILE));
         takeAll(following, decidingContent, name -> {
-            FetchRequest request = new FetchRequest(
-                    new WalFileName.Segment(WalSegmentName.parse(name)),
-                    receipts.placeOf(name),
-                    delivered.through(),
-                    delivered.branch());
+            FetchRequest request = delivered.forSegment(WalSegmentName.parse(name), receipts.placeOf(name));
             boolean found = await(inTime(fetcher.aheadIntoFile(request)));
             if (found) {
                 // A standby takes a segment that is younger than its last call for a streamed one.

@@ -14,21 +14,29 @@ import org.jspecify.annotations.Nullable;
  * @param through the last segment in the plan of the restore. If a file up to this one is missing, that is an error. Null if no
  *     restore has made a plan.
  * @param branch says which content this server needs if a repository has several for one file
- * @param streamed where the streamed WAL of the plan ends, in the segment behind {@code through}. If less is there, that is an error
+ * @param streamed where the WAL of the plan ends, in the segment behind {@code through}. If less is there, that is an error
+ * @param branchPoints behind which the WAL of earlier timelines is not delivered
  */
 public record FetchRequest(
         WalFileName file,
         Path destination,
         @Nullable WalSegmentName through,
         ChosenBranch branch,
-        @Nullable Lsn streamed) {
-    /** Makes a request for which no plan has seen streamed WAL. */
+        @Nullable Lsn streamed,
+        BranchPoints branchPoints) {
+    /** Makes a request for which no plan has seen streamed WAL or a change of the timeline. */
     public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through, ChosenBranch branch) {
-        this(file, destination, through, branch, null);
+        this(file, destination, through, branch, null, BranchPoints.none());
     }
 
     /** Makes a request for a server that has not chosen a branch. It gets the content that was archived first. */
     public FetchRequest(WalFileName file, Path destination, @Nullable WalSegmentName through) {
         this(file, destination, through, ChosenBranch.none());
+    }
+
+    /** Returns the request of the same server for another segment. */
+    public FetchRequest forSegment(WalSegmentName segment, Path otherDestination) {
+        return new FetchRequest(
+                new WalFileName.Segment(segment), otherDestination, through, branch, streamed, branchPoints);
     }
 }

@@ -164,13 +164,10 @@ public record Draft(
     }
 
     /**
-     * Returns where recovery must end so that it does not leave its timelines. Empty if it cannot leave them.
-     *
-     * <p>The last timeline may have no WAL in the archive yet, while the timeline before it has WAL beyond the point where
-     * the last one began. PostgreSQL would go on with that WAL: it looks only at where a timeline begins, and not at where
-     * the earlier one ends. Source: PostgreSQL 17, {@code XLogFileReadAnyTLI} (xlogrecovery.c).
+     * Returns where recovery must leave an earlier timeline although no WAL follows there. The last timeline may have no WAL in the archive yet,
+     * while the one before it has WAL beyond the point where it was left. Empty if this repository and the old cluster have no such WAL.
      */
-    public Optional<Lsn> requiredEnd() {
+    public Optional<Lsn> branchPoint() {
         WalSegmentSize size = segmentSize();
         WalSegmentName missing = choice.path().segmentAt(wal.end(size), size);
         WalSegmentName through = wal.through();

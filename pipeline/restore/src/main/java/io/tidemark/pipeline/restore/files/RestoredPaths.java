@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.manifest.PageSpan;
 import io.tidemark.pipeline.catalog.segments.ChosenBranch;
 import io.tidemark.pipeline.catalog.server.StoredConfiguration;
 import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
+import io.tidemark.pipeline.postgres.pgwal.RestoredTimeline;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayRewrite;
 import io.tidemark.pipeline.tde.replay.RestoredKeyRules;
@@ -28,6 +29,7 @@ public final class RestoredPaths {
     public static final FilePath RECOVERY_SIGNAL = FilePath.of("recovery.signal");
     public static final FilePath STANDBY_SIGNAL = FilePath.of("standby.signal");
     public static final FilePath BRANCH = FilePath.of(ChosenBranch.FILE);
+    public static final FilePath TIMELINE = FilePath.of(RestoredTimeline.FILE);
     public static final FilePath REPLAYED_TABLESPACES = FilePath.of(RestoredTablespaces.FILE);
     public static final FilePath KEY_FILES = FilePath.of(TdeFiles.DIRECTORY);
 
@@ -49,6 +51,7 @@ public final class RestoredPaths {
             ChosenBranch.FILE,
             RestoreMarker.NAME,
             RestoredTablespaces.FILE,
+            RestoredTimeline.FILE,
             ProvidedWal.FILE,
             StoredConfiguration.NAME);
 

@@ -37,7 +37,9 @@ public final class PatroniSigns {
     /** Refuses a restore of production to a target, after which somebody else starts the server. */
     public static void requireTargetSafe(RestorePlan plan) {
         RestoreRequest request = plan.request();
-        if (request.destination().lineage() == Destination.Lineage.SAME_CLUSTER && hasTarget(request) && in(plan)) {
+        if (request.destination().lineage() == Destination.Lineage.SAME_CLUSTER
+                && (hasTarget(request) || plan.hasTargetAtBranchPoint())
+                && in(plan)) {
             throw new RefusedForSafety(
                     "Patroni manages this cluster. If it starts the restored server, it removes the recovery target, and the server replays all WAL, also what was to be undone",
                     "stop Patroni on all nodes and add --start, which reaches the target first; or let Patroni bootstrap the cluster with `tidemark patroni bootstrap`. docs/platforms/patroni.md has the steps of both");

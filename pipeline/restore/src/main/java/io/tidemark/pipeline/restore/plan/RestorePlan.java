@@ -14,6 +14,7 @@ import io.tidemark.pipeline.restore.files.Places;
 import io.tidemark.pipeline.restore.files.RestoredPaths;
 import io.tidemark.pipeline.restore.replace.ReplacedCluster;
 import io.tidemark.pipeline.restore.request.Destination;
+import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
 import io.tidemark.pipeline.restore.request.ServerSetting;
@@ -164,6 +165,14 @@ public record RestorePlan(
         return survey.packs().values().stream()
                 .mapToLong(pack -> pack.objectLength())
                 .sum();
+    }
+
+    /** Whether only a target keeps a recovery to the latest point from the WAL that its timeline has left out. */
+    public boolean hasTargetAtBranchPoint() {
+        return request.goal().target().kind() == RecoveryTarget.Kind.LATEST
+                && draft.branchPoint()
+                        .filter(point -> settings.containsAll(new RecoveryTarget.Position(point).settings()))
+                        .isPresent();
     }
 
     /** The last WAL segment in the repository that recovery can use. Empty if there is none. */

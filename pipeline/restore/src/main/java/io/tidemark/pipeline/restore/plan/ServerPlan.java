@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
@@ -21,6 +22,7 @@ import io.tidemark.pipeline.restore.server.RestoreCommandLine;
 import io.tidemark.pipeline.restore.server.SummarizerSetting;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.restore.unarchived.KeptWal;
+import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,10 +51,7 @@ final class ServerPlan {
     private final RestoreRequest request;
     private final Draft draft;
     private final Contents contents;
-    /**
-     * Where recovery must end so that it does not leave its timelines; see {@link Draft#requiredEnd}. Null if
-     * there is no such limit.
-     */
+    /** Where the WAL ends that recovery may replay; see {@link Draft#branchPoint}. Null if there is no such limit. */
     private final @Nullable Lsn fork;
 
     private final List<String> notes = new ArrayList<>();
@@ -62,9 +61,8 @@ final class ServerPlan {
         this.request = request;
         this.draft = draft;
         this.contents = contents;
-        this.fork = request.destination().standby() == null
-                        && request.goal().target().kind() == RecoveryTarget.Kind.LATEST
-                ? draft.requiredEnd().orElse(null)
+        this.fork = request.goal().target().kind() == RecoveryTarget.Kind.LATEST
+                ? draft.branchPoint().orElse(null)
                 : null;
         notes.addAll(draft.notes());
         if (request.destination().standby() == null) {
@@ -116,7 +114,7 @@ final class ServerPlan {
     void complete(
             RestoreCommandLine restoreCommand, List<String> repositories, Path root, KeptWal wal, List<String> others)
             throws IOException {
-        addRecovery(restoreCommand, repositories);
+        addRecovery(restoreCommand, repositories, forkInOwnFile(wal));
         keepUntilArchived(wal);
         Optional<String> ofHost = configurationOfHost(root);
         List<String> configuration = new ArrayList<>(contents.knownConfiguration());
@@ -139,7 +137,7 @@ final class ServerPlan {
         notes.addAll(summarizer.notes());
         addTablespacesAndDatabases();
         notes.addAll(others);
-        if (fork != null) {
+        if (fork != null && request.destination().standby() == null) {
             notes.add("timeline " + draft.path().timeline().number()
                     + " has no WAL in the archive yet: recovery ends where it begins, at " + fork
                     + ", and does not replay what the timeline before it has written after that");
@@ -194,10 +192,32 @@ final class ServerPlan {
                         + " into this repository. Configure a new one, run tidemark init, switch archiving on, and take a backup");
     }
 
-    /** Adds the settings that lead recovery to the target. */
-    private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories) {
+    /**
+     * Returns the branch point if the old timeline's segment lies in the restored {@code pg_wal}; otherwise null. archive-get cannot keep PostgreSQL
+     * from reading all of that file, so only a target ends the recovery in time.
+     */
+    private @Nullable Lsn forkInOwnFile(KeptWal wal) {
+        Lsn point = fork;
+        return point != null
+                        && draft.path().legs().stream()
+                                .filter(leg -> point.equals(leg.end()))
+                                .map(leg -> WalSegmentName.of(leg.timeline(), point, draft.segmentSize()))
+                                .anyMatch(segment -> wal.files().containsKey(new WalFileName.Segment(segment))
+                                        || contents.survey().ownWal().contains(segment))
+                ? point
+                : null;
+    }
+
+    /**
+     * Adds the settings that lead recovery to the target.
+     *
+     * @param stop see {@link #forkInOwnFile}
+     */
+    private void addRecovery(RestoreCommandLine restoreCommand, List<String> repositories, @Nullable Lsn stop) {
         // A standby gets the last WAL from its primary.
-        Lsn streamed = request.destination().standby() == null ? draft.wal().streamedEnd() : null;
+        boolean isStandby = request.destination().standby() != null;
+        Lsn streamed = isStandby ? null : draft.wal().streamedEnd();
+        Lsn needed = streamed != null || isStandby || stop != null ? streamed : fork;
         // Without a target, recovery would also replay the WAL that is archived after this plan.
         String command = hasNothingToReplay()
                 ? restoreCommand.textWithoutWalOf(
@@ -205,7 +225,7 @@ final class ServerPlan {
                 : restoreCommand.text(
                         repositories,
                         draft.completeThrough(),
-                        streamed,
+                        needed,
                         draft.branch().chosen());
         if (streamed != null
                 && !hasNothingToReplay()
@@ -215,11 +235,11 @@ final class ServerPlan {
         }
         if (request.destination().standby() != null) {
             StandbyPlan standby = new StandbyPlan(request.destination().standby(), draft);
-            settings.addAll(standby.settings(request, command));
+            settings.addAll(standby.settings(request, command, stop));
             notes.addAll(standby.notes());
         } else {
             settings.addAll(
-                    RecoverySettings.of(toLastRecord(aimed()), draft.path().timeline(), command));
+                    RecoverySettings.of(toLastRecord(aimed(stop)), draft.path().timeline(), command));
         }
         if (mayFailBehindTarget()) {
             settings.add(new ServerSetting("recovery_prefetch", "off"));
@@ -227,18 +247,18 @@ final class ServerPlan {
     }
 
     /** Returns the request with the target that PostgreSQL gets. */
-    private RestoreRequest aimed() {
+    private RestoreRequest aimed(@Nullable Lsn stop) {
         LastTransaction.End end = contents.end();
         return draft.stop()
                 .replacing(request.goal())
                 .map(request::with)
-                .orElseGet(
-                        () -> end == null ? reachable() : request.with(end.asTargetOf(request.goal(), draft.backup())));
+                .orElseGet(() ->
+                        end == null ? reachable(stop) : request.with(end.asTargetOf(request.goal(), draft.backup())));
     }
 
-    private RestoreRequest reachable() {
-        if (fork != null) {
-            return request.endingBefore(fork);
+    private RestoreRequest reachable(@Nullable Lsn stop) {
+        if (stop != null) {
+            return request.endingBefore(stop);
         }
         return hasNothingToReplay() ? request.withTarget(new RecoveryTarget.Latest()) : request;
     }

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.restore.draft.Draft;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
@@ -8,6 +9,7 @@ import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.restore.server.RecoverySettings;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the settings of a recovery into those of a standby. Pure. */
 record StandbyPlan(Standby standby, Draft draft) {
@@ -16,9 +18,13 @@ record StandbyPlan(Standby standby, Draft draft) {
     /**
      * Returns the settings without any target. The connection and the slot are always set, because a backup of a standby has that
      * standby's own.
+     *
+     * @param stop where a recovery would need a target to stay on its timelines, which a standby must not have; null if it needs none
      */
-    List<ServerSetting> settings(RestoreRequest request, String restoreCommand) {
-        requireNoOvershoot();
+    List<ServerSetting> settings(RestoreRequest request, String restoreCommand, @Nullable Lsn stop) {
+        if (stop != null) {
+            throw overshoot(stop);
+        }
         List<ServerSetting> settings =
                 new ArrayList<>(RecoverySettings.of(request, draft.path().timeline(), restoreCommand));
         if (isNewest()) {
@@ -36,15 +42,12 @@ record StandbyPlan(Standby standby, Draft draft) {
                 .allMatch(timeline -> timeline.compareTo(draft.path().timeline()) <= 0);
     }
 
-    /** A recovery gets a target at the fork in this case, but a standby must not have one. See {@link Draft#requiredEnd}. */
-    private void requireNoOvershoot() {
-        draft.requiredEnd().ifPresent(fork -> {
-            throw new RefusedForSafety(
-                    "timeline " + draft.path().timeline().number()
-                            + " has no WAL in the archive yet, and the one before it has WAL after " + fork
-                            + ", where it was left: a standby would replay that, and could never follow the primary",
-                    "run SELECT pg_catalog.pg_switch_wal() on the primary, and restore when that segment is archived");
-        });
+    private RefusedForSafety overshoot(Lsn fork) {
+        return new RefusedForSafety(
+                "timeline " + draft.path().timeline().number()
+                        + " has no WAL in the archive yet, and pg_wal would have WAL of the one before it after " + fork
+                        + ", where it was left: a standby would replay that, and could never follow the primary",
+                "run SELECT pg_catalog.pg_switch_wal() on the primary, and restore when that segment is archived");
     }
 
     List<String> notes() {

@@ -283,7 +283,7 @@ public final class OldWalCheck {
                 }
             }
         }
-        draft.requiredEnd()
+        draft.branchPoint()
                 .ifPresent(fork -> draft.path().legs().stream()
                         .filter(leg -> fork.equals(leg.end()))
                         .map(leg -> WalSegmentName.of(leg.timeline(), fork, size))

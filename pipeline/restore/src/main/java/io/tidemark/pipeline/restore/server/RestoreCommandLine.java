@@ -36,7 +36,7 @@ public record RestoreCommandLine(Path launcher, Supplier<List<String>> configura
      * @param repositories the repositories that have the WAL of the plan. Only these are asked
      * @param through the last segment of the plan. archive-get reports an error if one before it is missing. Null if recovery
      *     needs no WAL from a repository
-     * @param streamed where the streamed WAL behind that segment ends; null if there is none
+     * @param streamed where the WAL behind that segment ends, which was streamed or is cut at a branch point; null if there is none
      * @param branch the chosen branch of the WAL. Its description is in the data directory
      */
     public String text(

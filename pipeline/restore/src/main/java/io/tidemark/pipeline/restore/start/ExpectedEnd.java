@@ -47,6 +47,10 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
                 ? Aim.TARGET
                 : Aim.END_OF_WAL;
         Lsn exact = exact(draft, target).orElse(null);
+        if (exact != null && aim == Aim.END_OF_WAL && draft.branchPoint().isPresent()) {
+            // WAL of the last timeline may arrive before the server starts.
+            return new ExpectedEnd(exact, null, aim, draft.path(), draft.segmentSize());
+        }
         if (exact == null) {
             return new ExpectedEnd(earliest(plan), null, aim, draft.path(), draft.segmentSize());
         }
@@ -58,7 +62,7 @@ record ExpectedEnd(Lsn earliest, @Nullable Lsn latest, Aim aim, TimelinePath pat
 
     private static Optional<Lsn> exact(Draft draft, RecoveryTarget target) {
         return Optional.ofNullable(draft.stop().instead()).or(() -> switch (target.kind()) {
-            case LATEST -> draft.requiredEnd();
+            case LATEST -> draft.branchPoint();
             // A backup of a standby may be consistent before the position that its manifest has.
             case IMMEDIATE -> Optional.empty();
             case TIME, LSN, XID, NAME -> draft.stop().position();

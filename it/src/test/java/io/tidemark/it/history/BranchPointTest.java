@@ -1,0 +1,150 @@
+package io.tidemark.it.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.cluster.WalReceiver;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Timeline 2 has no WAL in the archive, so PostgreSQL asks for that of timeline 1, which goes on after the branch point. No restore
+ * of timeline 2 may have those commits, whichever repository has them.
+ */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class BranchPointTest {
+    private static final Layout TWO_REPOSITORIES = new Layout(
+            Layout.Wal.PLAIN,
+            false,
+            false,
+            List.of("first", "second"),
+            false,
+            true,
+            2,
+            System.getProperty("tidemark.pg_tde") != null);
+
+    private final Histories histories;
+
+    BranchPointTest(TestEnvironment environment, S3Servers buckets) {
+        histories = new Histories(environment, buckets);
+    }
+
+    @Test
+    void branchAtTheStartOfASegment_thatWasStreamed() throws Exception {
+        histories.run(4, TWO_REPOSITORIES, history -> {
+            Production production = history.production();
+            Writes.transaction(history, 5);
+            CommitLedger.Commit kept = history.ledger().head();
+            stopArchiving(history);
+            String branch = Cluster.text(
+                    production.session(),
+                    "SELECT lsn - file_offset FROM pg_current_wal_insert_lsn() lsn, pg_walfile_name_offset(lsn)");
+            try (WalReceiver receiver = WalReceiver.start(production.cluster(), production.server())) {
+                WalReceiver.awaitStored(production.session());
+                Writes.transaction(history, 5);
+                WalReceiver.awaitStored(production.session());
+                history.note(receiver.kill());
+            }
+            WalReceiver.dropSlot(production.session());
+            production.crash();
+            beginTimeline(history, kept, "--lsn", branch);
+
+            copy(history, kept);
+            removeFromFirst(history, "stream");
+            copy(history, kept);
+        });
+    }
+
+    @Test
+    void branchInsideOfASegment_thatWasArchived() throws Exception {
+        histories.run(5, TWO_REPOSITORIES, history -> {
+            Production production = history.production();
+            history.archiveEverything();
+            Writes.transaction(history, 5);
+            CommitLedger.Commit kept = history.ledger().head();
+            Writes.transaction(history, 5);
+            String leftOut = history.ledger().head().xid();
+            String segment = Cluster.text(production.session(), "SELECT pg_walfile_name(pg_current_wal_lsn())");
+            stopArchiving(history);
+            production.crash();
+            Path old = production.cluster().directory().resolve("old");
+            Programs.Outcome copied = production
+                    .cluster()
+                    .programs()
+                    .run(
+                            List.of("cp", "-a", production.data().toString(), old.toString()),
+                            production.cluster().directory(),
+                            Duration.ofMinutes(2));
+            assertThat(copied.exit()).as(copied.said()).isZero();
+            beginTimeline(history, kept, "--xid", leftOut);
+
+            copy(history, kept);
+            // The old primary joins again. Its pg_wal has the whole segment.
+            follow(history, Standbys.restored(history, "old", "--delta"));
+            removeFromFirst(history, segment);
+            copy(history, kept);
+            follow(history, Standbys.restored(history, "new"));
+        });
+    }
+
+    private static void stopArchiving(History history) throws Exception {
+        history.archiveEverything();
+        history.production().outage(Production.Outage.ARCHIVING);
+        history.production().cluster().killDaemons();
+    }
+
+    /** Restores production, which has crashed, to before a target. Of the new timeline, only the history file is archived. */
+    private static void beginTimeline(History history, CommitLedger.Commit kept, String option, String target)
+            throws Exception {
+        Production production = history.production();
+        new Restores(history)
+                .replace(
+                        List.of(
+                                "--delta",
+                                "--same-cluster",
+                                "--to",
+                                production.data().toString(),
+                                option,
+                                target,
+                                "--exclusive"),
+                        new Target(List.of(), List.of(kept), 1, any -> true));
+        production.push("00000002.history");
+    }
+
+    private static void copy(History history, CommitLedger.Commit kept) throws Exception {
+        new Restores(history).copy(new Target(List.of("--timeline", "2"), List.of(kept), 2, any -> true));
+    }
+
+    /** A standby must get from the archive to the primary's timeline. */
+    private static void follow(History history, PostgresServer standby) throws Exception {
+        Writes.transaction(history, 5);
+        try (Connection session = standby.connect()) {
+            Standbys.catchUp(history, session);
+        }
+        history.production().destroy(standby);
+    }
+
+    /** Leaves some WAL in the second repository only. The plan is still made from the first. */
+    private static void removeFromFirst(History history, String name) throws IOException {
+        try (Stream<Path> all = Files.walk(history.production().cluster().repository("first"))) {
+            List<Path> found = all.filter(path -> path.getFileName().toString().startsWith(name))
+                    .toList();
+            assertThat(found).isNotEmpty();
+            found.forEach(ScratchDirectory::delete);
+        }
+    }
+}
