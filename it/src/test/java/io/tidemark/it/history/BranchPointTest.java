@@ -94,10 +94,10 @@ final class BranchPointTest {
 
             copy(history, kept);
             // The old primary joins again. Its pg_wal has the whole segment.
-            follow(history, Standbys.restored(history, "old", "--delta"));
+            follow(history, Standbys.restored(history, "old", "--delta"), segment);
             removeFromFirst(history, segment);
             copy(history, kept);
-            follow(history, Standbys.restored(history, "new"));
+            follow(history, Standbys.restored(history, "new"), segment);
         });
     }
 
@@ -130,11 +130,18 @@ final class BranchPointTest {
     }
 
     /** A standby must get from the archive to the primary's timeline. */
-    private static void follow(History history, PostgresServer standby) throws Exception {
+    private static void follow(History history, PostgresServer standby, String segment) throws Exception {
         Writes.transaction(history, 5);
         try (Connection session = standby.connect()) {
             Standbys.catchUp(history, session);
         }
+        // With archive_mode = always, the standby would offer the segment that was cut.
+        Programs.Outcome pushed = history.production()
+                .cluster()
+                .product()
+                .in(standby.dataDirectory())
+                .run("archive-push", "pg_wal/" + segment);
+        assertThat(pushed.exit()).as(pushed.said()).isZero();
         history.production().destroy(standby);
     }
 
