@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,27 @@ final class FixedHistoriesTest {
             production.crash();
             production.push("00000003.history");
             new Restores(history).replace(delta(history), Target.head(history, 3));
+        });
+    }
+
+    /** The history file of a promotion shows that the last WAL of timeline 1 is missing. */
+    @Test
+    void endOfTheWindowBeforeAGap_isRestored() throws Exception {
+        boolean encrypted = System.getProperty("tidemark.pg_tde") != null;
+        Layout layout = new Layout(Layout.Wal.PLAIN, false, false, List.of("first"), false, true, 2, encrypted);
+        histories.run(10, layout, history -> {
+            Production production = history.production();
+            Writes.transaction(history, 5);
+            CommitLedger.Commit last = history.ledger().head();
+            history.archiveEverything();
+            production.outage(Production.Outage.ARCHIVING);
+            production.cluster().killDaemons();
+            fillSegments(history, 3);
+            Accidents.promote(history);
+            production.push("00000002.history");
+
+            Instant until = Promises.of(history).windows().get(0).until();
+            new Restores(history).copy(new Target(List.of("--time", until.toString()), List.of(last), 2, any -> true));
         });
     }
 

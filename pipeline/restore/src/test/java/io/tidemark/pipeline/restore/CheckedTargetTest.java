@@ -123,6 +123,31 @@ final class CheckedTargetTest {
                 .hasMessageContaining("missing on the way to the target");
     }
 
+    /** {@code info} calls this time recoverable. */
+    @Test
+    void timeOfTheLastCommitBeforeAGap_isReachedAtItsPosition() {
+        loseSegmentBetween(TWO.plusSeconds(60), TWO.plusSeconds(120));
+
+        assertThat(plan(new RecoveryTarget.Time(TWO.plusSeconds(60))).settings())
+                .contains(new ServerSetting("recovery_target_time", ""), new ServerSetting("recovery_prefetch", "off"))
+                .doesNotContain(new ServerSetting("recovery_target_lsn", ""));
+        assertThatThrownBy(
+                        () -> plan(new RecoveryTarget.Time(TWO.plusSeconds(60).plusNanos(1000))))
+                .hasMessageContaining("missing on the way to the target");
+    }
+
+    @Test
+    void timeOfTheBackupsEnd_beforeAGap_isReachedWhenTheBackupIsConsistent() {
+        cluster.wal().switched();
+        cluster.wal().record(0, 0x20, new byte[50]);
+        cluster.wal().switched();
+        cluster.wal().commit(701, TWO.plusSeconds(120));
+        archiveWithoutLastButOne();
+
+        assertThat(plan(new RecoveryTarget.Time(TWO)).settings())
+                .contains(new ServerSetting("recovery_target_time", ""), new ServerSetting("recovery_prefetch", "off"));
+    }
+
     @Test
     void time_thatMayLieInAGap_isRefused() {
         loseSegmentBetween(TWO.plusSeconds(60), TWO.plusSeconds(120));

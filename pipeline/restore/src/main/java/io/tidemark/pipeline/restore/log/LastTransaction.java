@@ -6,6 +6,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
@@ -176,5 +177,22 @@ public final class LastTransaction {
         return goal.target() instanceof RecoveryTarget.Time
                 ? ifReadable().filter(found -> log.unread().isEmpty() && found.replacesTargetOf(goal))
                 : Optional.empty();
+    }
+
+    /**
+     * Returns whether recovery to a time stops within this WAL, and has every commit up to that time. Either a later transaction stops it, or the
+     * last one replaces the target. In that case a record or the backup must show that the time had passed. The end of a standby's backup does
+     * not, because a standby may lag.
+     */
+    public boolean reaches(RecoveryGoal goal) {
+        if (!(goal.target() instanceof RecoveryTarget.Time target)) {
+            return false;
+        }
+        if (replacementFor(goal).isEmpty()) {
+            return known().filter(found -> !found.replacesTargetOf(goal)).isPresent();
+        }
+        return backup.origin() != BackupOrigin.STANDBY
+                        && !target.time().isAfter(backup.stop().time())
+                || knownUntil().filter(until -> !target.time().isAfter(until)).isPresent();
     }
 }

@@ -61,16 +61,16 @@ public final class WalProof {
     }
 
     /**
-     * @param last the last transaction before the first gap; null if it is not known
+     * @param timeIsReached whether the target is a time at which recovery stops before the first gap
      * @throws IntegrityFailed names the segments that are missing on the way to the target
      */
-    public void requireWithoutGap(LastTransaction.@Nullable End last) {
+    public void requireWithoutGap(boolean timeIsReached) {
         if (end().isBefore(backup.stop().lsn())) {
             throw missing(
                     neededByBackup(),
                     "backup " + backup.label() + " needs them itself: choose an earlier one with --backup");
         }
-        if (!wal.gaps().isEmpty() && gapsMatter(last)) {
+        if (!wal.gaps().isEmpty() && gapsMatter(timeIsReached)) {
             throw missing(
                     wal.gaps().stream().map(WalReach.Gap::toString).collect(Collectors.joining(", ")),
                     "you can restore to an earlier point: --lsn with a position before " + end());
@@ -84,7 +84,7 @@ public final class WalProof {
         return new WalReach.Gap(first, last).toString();
     }
 
-    private boolean gapsMatter(LastTransaction.@Nullable End last) {
+    private boolean gapsMatter(boolean timeIsReached) {
         if ((isStopped() && wal.through() == null) || wal.endsInOwnSegmentOf(backup)) {
             // The first segment is missing, and later ones are there. archive-get then reports an error, and recovery
             // cannot begin.
@@ -93,8 +93,7 @@ public final class WalProof {
         return switch (goal.target().kind()) {
             case IMMEDIATE -> false;
             case LSN -> !end().isAfter(((RecoveryTarget.Position) goal.target()).lsn());
-            // A transaction that ended after the target's time stops recovery before the gap.
-            case TIME -> last == null || last.replacesTargetOf(goal);
+            case TIME -> !timeIsReached;
             case LATEST, XID, NAME -> true;
         };
     }
