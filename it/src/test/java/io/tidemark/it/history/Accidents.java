@@ -1,11 +1,15 @@
 package io.tidemark.it.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 
 /** The steps in which something happens to production, or to what it needs. */
@@ -51,7 +55,22 @@ final class Accidents {
         production.crash();
         production.touch("standby.signal");
         production.server().start();
-        Cluster.promote(production.session());
+        // No query may run before the replay has ended. If the last promotion's checkpoint was not complete, PostgreSQL
+        // calls the server consistent too early.
+        Cluster cluster = production.cluster();
+        Programs.Outcome promoted = cluster.programs()
+                .run(
+                        List.of(
+                                cluster.postgres(cluster.major())
+                                        .resolve("bin/pg_ctl")
+                                        .toString(),
+                                "promote",
+                                "--timeout=120",
+                                "--pgdata=" + production.data()),
+                        cluster.directory(),
+                        Duration.ofMinutes(3));
+        assertThat(promoted.succeeded()).as(promoted.said()).isTrue();
+        Cluster.awaitPromotion(production.session());
         Writes.rows(history);
     }
 
