@@ -270,7 +270,7 @@ final class RivalBranchesTest {
         assertThat(plan.draft().branch().chosen().sha256Of("000000010000000000000005"))
                 .contains(wal.second().sha256(5));
         assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
-                .contains("recovery_target_lsn = '" + wal.promotedAt() + "'");
+                .contains("--streamed " + wal.promotedAt(), "recovery ends where it begins, at " + wal.promotedAt());
     }
 
     @Test

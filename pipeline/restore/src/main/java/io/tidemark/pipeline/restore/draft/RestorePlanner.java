@@ -308,7 +308,7 @@ public final class RestorePlanner {
                 asFound.unusable(),
                 cluster.system().expiredWal());
         LastTransaction last = new LastTransaction(log(cluster, choice, branch), choice.backup(), end);
-        proof.requireWithoutGap(proof.needsLastTransaction() && last.reaches(aimed));
+        proof.requireWithoutGap(last);
         proof.requireAtLeast(
                 goal.atLeast() instanceof RecoveryTarget.Time
                         ? last.knownUntil().orElse(null)

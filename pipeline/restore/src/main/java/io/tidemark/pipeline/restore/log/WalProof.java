@@ -55,22 +55,17 @@ public final class WalProof {
                 : archived;
     }
 
-    /** Returns whether only the last transaction before a gap tells if the target lies before this gap. */
-    public boolean needsLastTransaction() {
-        return goal.target().kind() == RecoveryTarget.Kind.TIME && !wal.gaps().isEmpty() && wal.through() != null;
-    }
-
     /**
-     * @param timeIsReached whether the target is a time at which recovery stops before the first gap
+     * @param last is searched only if it tells whether a time lies before the first gap
      * @throws IntegrityFailed names the segments that are missing on the way to the target
      */
-    public void requireWithoutGap(boolean timeIsReached) {
+    public void requireWithoutGap(LastTransaction last) {
         if (end().isBefore(backup.stop().lsn())) {
             throw missing(
                     neededByBackup(),
                     "backup " + backup.label() + " needs them itself: choose an earlier one with --backup");
         }
-        if (!wal.gaps().isEmpty() && gapsMatter(timeIsReached)) {
+        if (!wal.gaps().isEmpty() && gapsMatter(last)) {
             throw missing(
                     wal.gaps().stream().map(WalReach.Gap::toString).collect(Collectors.joining(", ")),
                     "you can restore to an earlier point: --lsn with a position before " + end());
@@ -84,7 +79,7 @@ public final class WalProof {
         return new WalReach.Gap(first, last).toString();
     }
 
-    private boolean gapsMatter(boolean timeIsReached) {
+    private boolean gapsMatter(LastTransaction last) {
         if ((isStopped() && wal.through() == null) || wal.endsInOwnSegmentOf(backup)) {
             // The first segment is missing, and later ones are there. archive-get then reports an error, and recovery
             // cannot begin.
@@ -93,7 +88,7 @@ public final class WalProof {
         return switch (goal.target().kind()) {
             case IMMEDIATE -> false;
             case LSN -> !end().isAfter(((RecoveryTarget.Position) goal.target()).lsn());
-            case TIME -> !timeIsReached;
+            case TIME -> wal.through() == null || !last.reaches(goal);
             case LATEST, XID, NAME -> true;
         };
     }
