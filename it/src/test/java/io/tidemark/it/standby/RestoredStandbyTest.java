@@ -74,13 +74,13 @@ final class RestoredStandbyTest {
         };
         Programs.Outcome early = cluster.product().run("restore", options);
         assertThat(early.exit()).as(early.said()).isEqualTo(8);
-        assertThat(early.errors()).contains("pg_switch_wal");
+        assertThat(early.errors()).contains("cannot be kept in", "data.wal");
 
         // The WAL that only the old primary has is kept there.
         cluster.newDirectory("data.wal");
         try (Connection session = primary.connect()) {
+            // Timeline 2 has no WAL in the archive yet, and timeline 1 goes on there after the branch point.
             ledger.write(session, 5);
-            Cluster.archiveEverything(session);
             assertThat(cluster.run("restore", options).said())
                     .contains("data.wal", "recovery_target_timeline = 'latest'")
                     .doesNotContain("cannot be asked");
