@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Timeline 2 has no WAL in the archive, so PostgreSQL asks for that of timeline 1, which goes on after the branch point. No restore
- * of timeline 2 may have those commits, whichever repository has them.
+ * Timeline 2 has no WAL in the archive, so PostgreSQL asks for the WAL of timeline 1, which has commits after the branch point. A restore
+ * of timeline 2 must not replay these commits, even if only the second repository has them.
  */
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -38,8 +38,7 @@ final class FollowedTimeline {
     }
 
     private static BranchPoints read(Origin origin, TimelineId restored) {
-        LocalHistories local =
-                LocalHistories.beside(origin.directory().resolve("pg_wal").resolve("any"));
+        LocalHistories local = LocalHistories.in(origin.directory());
         String setting = setting(origin.directory().resolve("postgresql.auto.conf"));
         if (setting.matches("[1-9][0-9]{0,8}")) {
             TimelineId chosen = TimelineId.of(Long.parseLong(setting));

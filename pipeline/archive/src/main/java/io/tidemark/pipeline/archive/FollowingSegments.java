@@ -52,12 +52,11 @@ final class FollowingSegments {
      */
     private List<Followed> path(WalSegmentName replayed) {
         TimelineId timeline = replayed.timeline();
-        Optional<TimelineHistory> newest =
-                LocalHistories.beside(dataDirectory.resolve("pg_wal").resolve("any")).after(timeline).stream()
-                        .filter(history -> history.endOf(timeline)
-                                .filter(end -> !end.isBefore(replayed.start(size)))
-                                .isPresent())
-                        .max(Comparator.comparing(TimelineHistory::timeline));
+        Optional<TimelineHistory> newest = LocalHistories.in(dataDirectory).after(timeline).stream()
+                .filter(history -> history.endOf(timeline)
+                        .filter(end -> !end.isBefore(replayed.start(size)))
+                        .isPresent())
+                .max(Comparator.comparing(TimelineHistory::timeline));
         List<Followed> path = new ArrayList<>();
         Lsn begin = Lsn.INVALID;
         for (Ancestor ancestor : newest.map(TimelineHistory::ancestors).orElse(List.of())) {

@@ -24,6 +24,10 @@ final class LocalHistories {
         this.directory = directory;
     }
 
+    static LocalHistories in(Path dataDirectory) {
+        return new LocalHistories(dataDirectory.resolve("pg_wal"));
+    }
+
     /** @param file that PostgreSQL offers; the histories lie in the same directory */
     static LocalHistories beside(Path file) {
         return new LocalHistories(file.resolveSibling("."));

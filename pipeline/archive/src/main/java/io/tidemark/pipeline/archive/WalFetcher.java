@@ -35,7 +35,7 @@ import reactor.core.scheduler.Scheduler;
 /**
  * Fetches one file for PostgreSQL: {@code archive-get}. The way of a file:
  * <ol>
- * <li>A segment is absent if the server's timeline has branched off before it, whatever the repositories have.
+ * <li>For a segment of an old timeline that begins at or after the branch point, the answer is "absent". No repository is asked.
  * <li>The repositories are asked one after the other. None waits longer than {@link #HEAD_START} for one before it that does
  * not answer.
  * <li>{@link RepositorySearch} looks for the file in one repository, under every name that it may have there.

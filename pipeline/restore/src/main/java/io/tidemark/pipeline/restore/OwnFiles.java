@@ -57,7 +57,7 @@ public final class OwnFiles {
         return own + names.size();
     }
 
-    /** PostgreSQL reaches a target at the branch point only at the next record, so archive-get must then deliver that one too. */
+    /** With a target at the branch point, archive-get must not cut the WAL there: PostgreSQL stops only when it has read the next record. */
     private static boolean needsTimeline(RestorePlan plan) {
         return !plan.draft().backup().timeline().equals(plan.draft().path().timeline())
                 && !plan.hasTargetAtBranchPoint();

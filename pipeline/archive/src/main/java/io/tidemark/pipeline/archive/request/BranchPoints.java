@@ -40,7 +40,7 @@ public record BranchPoints(TimelineId followed, NavigableMap<TimelineId, Lsn> en
                 : Optional.empty();
     }
 
-    /** Whether nothing of a segment counts. */
+    /** Whether a segment begins at or after the branch point of its timeline. */
     public boolean leavesOut(WalFileName file, WalSegmentSize size) {
         return file instanceof WalFileName.Segment segment
                 && endIn(file, size)

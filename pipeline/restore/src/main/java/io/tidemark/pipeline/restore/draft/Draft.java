@@ -164,8 +164,8 @@ public record Draft(
     }
 
     /**
-     * Returns where recovery must leave an earlier timeline although no WAL follows there. The last timeline may have no WAL in the archive yet,
-     * while the one before it has WAL beyond the point where it was left. Empty if this repository and the old cluster have no such WAL.
+     * Returns the branch point if the new timeline has no WAL in the archive yet, and the old one has WAL after that point. Recovery must not
+     * replay that WAL. Empty if neither this repository nor the old cluster has such WAL.
      */
     public Optional<Lsn> branchPoint() {
         WalSegmentSize size = segmentSize();
@@ -178,6 +178,14 @@ public record Draft(
                         && goesOnIn(missing.withTimeline(leg.timeline()), requireNonNull(leg.end())))
                 .reduce((older, newer) -> newer)
                 .flatMap(leg -> Optional.ofNullable(leg.end()));
+    }
+
+    /** Returns the segments of the earlier timelines that end at {@link #branchPoint}, in which that point lies. */
+    public Stream<WalSegmentName> segmentsAtBranchPoint() {
+        return branchPoint().stream()
+                .flatMap(point -> path().legs().stream()
+                        .filter(leg -> point.equals(leg.end()))
+                        .map(leg -> WalSegmentName.of(leg.timeline(), point, segmentSize())));
     }
 
     /** Whether recovery would get WAL from behind a branch point in this segment. archive-get also delivers one that is streamed in part. */

@@ -167,7 +167,7 @@ public record RestorePlan(
                 .sum();
     }
 
-    /** Whether only a target keeps a recovery to the latest point from the WAL that its timeline has left out. */
+    /** Whether the user asked for the latest point, and the plan has set the branch point as the recovery target. */
     public boolean hasTargetAtBranchPoint() {
         return request.goal().target().kind() == RecoveryTarget.Kind.LATEST
                 && draft.branchPoint()

@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.restore.plan;
 
 import io.tidemark.crypto.postgres.Lsn;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.restore.config.ConfigurationPlan;
@@ -197,15 +196,10 @@ final class ServerPlan {
      * from reading all of that file, so only a target ends the recovery in time.
      */
     private @Nullable Lsn forkInOwnFile(KeptWal wal) {
-        Lsn point = fork;
-        return point != null
-                        && draft.path().legs().stream()
-                                .filter(leg -> point.equals(leg.end()))
-                                .map(leg -> WalSegmentName.of(leg.timeline(), point, draft.segmentSize()))
-                                .anyMatch(segment -> wal.files().containsKey(new WalFileName.Segment(segment))
-                                        || contents.survey().ownWal().contains(segment))
-                ? point
-                : null;
+        boolean isInPgWal = draft.segmentsAtBranchPoint()
+                .anyMatch(segment -> wal.files().containsKey(new WalFileName.Segment(segment))
+                        || contents.survey().ownWal().contains(segment));
+        return isInPgWal ? fork : null;
     }
 
     /**
@@ -217,7 +211,8 @@ final class ServerPlan {
         // A standby gets the last WAL from its primary.
         boolean isStandby = request.destination().standby() != null;
         Lsn streamed = isStandby ? null : draft.wal().streamedEnd();
-        Lsn needed = streamed != null || isStandby || stop != null ? streamed : fork;
+        // Without a target, only archive-get can notice that the WAL up to the branch point is gone.
+        Lsn needed = streamed == null && !isStandby && stop == null ? fork : streamed;
         // Without a target, recovery would also replay the WAL that is archived after this plan.
         String command = hasNothingToReplay()
                 ? restoreCommand.textWithoutWalOf(

@@ -283,12 +283,9 @@ public final class OldWalCheck {
                 }
             }
         }
-        draft.branchPoint()
-                .ifPresent(fork -> draft.path().legs().stream()
-                        .filter(leg -> fork.equals(leg.end()))
-                        .map(leg -> WalSegmentName.of(leg.timeline(), fork, size))
-                        .filter(wal::has)
-                        .forEach(segment -> placed.put(new WalFileName.Segment(segment), file(segment))));
+        draft.segmentsAtBranchPoint()
+                .filter(wal::has)
+                .forEach(segment -> placed.put(new WalFileName.Segment(segment), file(segment)));
         wal.companions().forEach((name, file) -> {
             placed.put(name, file);
             ready.add(name);
