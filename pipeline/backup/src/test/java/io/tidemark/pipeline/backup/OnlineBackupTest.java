@@ -463,9 +463,11 @@ final class OnlineBackupTest {
     /** However long a file is, only as much is read from the server as fits into the packs and chunks in flight. */
     @Test
     void run_intoAStoreThatStalls_stopsAskingTheServer() {
+        Sinks.Empty<Void> withdrawn = Sinks.empty();
         bench.shelf(
                 "slow",
-                FaultyStore.of(new MemoryStore(), Fault.put().named("/pack/").hangs()),
+                FaultyStore.of(
+                        new WatchedStore(withdrawn), Fault.put().named("/pack/").hangs()),
                 Requirement.REQUIRED);
         AtomicLong sent = new AtomicLong();
         served.messages = unsent -> Flux.<BaseBackupMessage>just(
@@ -487,6 +489,8 @@ final class OnlineBackupTest {
                 .then(() -> assertThat(sent).hasPositiveValue())
                 .thenCancel()
                 .verify();
+        // The bench must not end its threads while the repositories are told.
+        withdrawn.asMono().block(PATIENCE);
 
         assertThat(sent).as("bytes asked of the server").hasValueLessThan(most);
     }

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.CleanUps.awaitWithCleanUps;
 import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
@@ -64,6 +65,9 @@ public final class BackupOperation {
     private static final String UNCLAIMED = "";
 
     private static final Duration MARK_PATIENCE = Duration.ofSeconds(30);
+
+    /** How long a cancelled backup may take to tell the repositories that it has ended. The process waits no longer for its clean-up. */
+    private static final Duration TO_WITHDRAW = Duration.ofSeconds(2);
 
     private final CommandContext context;
     private final ClusterSettings cluster;
@@ -163,7 +167,7 @@ public final class BackupOperation {
         String uuid = opened.get(0).marker().cluster();
         try (HostLock lock = HostLock.take(
                 context.keys().memoryDirectory(), uuid, context.clock().instant(), this::newId)) {
-            return await(work.apply(lock.id()));
+            return awaitWithCleanUps(TO_WITHDRAW, work.apply(lock.id()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

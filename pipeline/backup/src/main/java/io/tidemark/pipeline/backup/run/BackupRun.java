@@ -45,6 +45,7 @@ import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.control.CleanUps;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.Busy;
 import java.io.IOException;
@@ -186,12 +187,13 @@ public final class BackupRun implements AutoCloseable {
                 .transform(inTurn(tick -> intents.heartbeat(), 1));
         Mono<T> beating =
                 Mono.using(() -> heartbeats.onErrorComplete().subscribe(), timer -> work, Disposable::dispose);
+        Mono<Void> withdrawal = CleanUps.awaited(intents.withdraw());
         return Mono.usingWhen(
                 Mono.just(intents),
                 kept -> beating,
                 kept -> Mono.empty(),
-                (kept, failure) -> kept.withdraw(),
-                Intents::withdraw);
+                (kept, failure) -> withdrawal,
+                kept -> withdrawal);
     }
 
     /**
