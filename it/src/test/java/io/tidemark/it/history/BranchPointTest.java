@@ -27,15 +27,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class BranchPointTest {
-    private static final Layout TWO_REPOSITORIES = new Layout(
-            Layout.Wal.PLAIN,
-            false,
-            false,
-            List.of("first", "second"),
-            false,
-            true,
-            2,
-            System.getProperty("tidemark.pg_tde") != null);
+    private static final List<String> REPOSITORIES = List.of("first", "second");
+    private static final boolean ENCRYPTED = System.getProperty("tidemark.pg_tde") != null;
+    private static final Layout DIRECTORIES =
+            new Layout(Layout.Wal.PLAIN, false, false, REPOSITORIES, false, true, 2, ENCRYPTED);
+    private static final Layout BUCKET_AND_16_PROCESSORS =
+            new Layout(Layout.Wal.PLAIN, false, false, REPOSITORIES, true, true, 16, ENCRYPTED);
 
     private final Histories histories;
 
@@ -45,7 +42,7 @@ final class BranchPointTest {
 
     @Test
     void branchAtTheStartOfASegment_thatWasStreamed() throws Exception {
-        histories.run(4, TWO_REPOSITORIES, history -> {
+        histories.run(4, DIRECTORIES, history -> {
             Production production = history.production();
             Writes.transaction(history, 5);
             CommitLedger.Commit kept = history.ledger().head();
@@ -71,7 +68,7 @@ final class BranchPointTest {
 
     @Test
     void branchInsideOfASegment_thatWasArchived() throws Exception {
-        histories.run(5, TWO_REPOSITORIES, history -> {
+        histories.run(5, BUCKET_AND_16_PROCESSORS, history -> {
             Production production = history.production();
             history.archiveEverything();
             Writes.transaction(history, 5);

@@ -10,17 +10,25 @@ import io.tidemark.pipeline.extras.scratch.Programs;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests {@code restore --standby}: a new replica, its promotion, and the old primary that rejoins it. */
 @ExtendWith(TestEnvironment.Provided.class)
 final class RestoredStandbyTest {
     private static final long SEED = 37_001;
 
-    @Test
-    void standby_streams_archivesOncePromoted_andTheOldPrimaryRejoinsWithoutItsOwnCommits(TestEnvironment environment)
-            throws Exception {
+    /** What the archive has of timeline 2 when the old primary rejoins. Timeline 1 goes on there after the branch point. */
+    enum Archived {
+        HISTORY_FILE,
+        WAL_TOO
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void standby_streams_archivesOncePromoted_andTheOldPrimaryRejoinsWithoutItsOwnCommits(
+            Archived archived, TestEnvironment environment) throws Exception {
         try (Cluster cluster = Cluster.of(environment)) {
             Ledger ledger = new Ledger(SEED);
             cluster.initRepositories();
@@ -57,11 +65,12 @@ final class RestoredStandbyTest {
                         "the history file is archived");
             }
             first.stopAtOnce();
-            rejoin(cluster, first, second, ledger);
+            rejoin(cluster, first, second, ledger, archived);
         }
     }
 
-    private static void rejoin(Cluster cluster, PostgresServer old, PostgresServer primary, Ledger ledger)
+    private static void rejoin(
+            Cluster cluster, PostgresServer old, PostgresServer primary, Ledger ledger, Archived archived)
             throws SQLException {
         String[] options = {
             "--to",
@@ -79,8 +88,10 @@ final class RestoredStandbyTest {
         // The WAL that only the old primary has is kept there.
         cluster.newDirectory("data.wal");
         try (Connection session = primary.connect()) {
-            // Timeline 2 has no WAL in the archive yet, and timeline 1 goes on there after the branch point.
             ledger.write(session, 5);
+            if (archived == Archived.WAL_TOO) {
+                Cluster.archiveEverything(session);
+            }
             assertThat(cluster.run("restore", options).said())
                     .contains("data.wal", "recovery_target_timeline = 'latest'")
                     .doesNotContain("cannot be asked");

@@ -23,6 +23,7 @@ import io.tidemark.pipeline.restore.request.OldCluster;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.ServerSetting;
+import io.tidemark.pipeline.restore.request.Standby;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
@@ -170,6 +171,18 @@ final class OldWalTest {
 
         assertThatThrownBy(() -> PatroniSigns.requireTargetSafe(plan))
                 .hasMessageContaining("removes the recovery target");
+    }
+
+    /** A standby must have no target, so nothing could keep it from reading all of that segment. */
+    @Test
+    void oldClustersWalBehindTheBranchPoint_isNotGivenToAStandby() throws IOException {
+        branchBeforeTheLastCommit();
+        leave(1);
+
+        RestorePlan plan = plan(request().asStandby(new Standby("host=db1", "")));
+        Running.run(plan);
+
+        assertThat(data.resolve("pg_wal").resolve(SECOND)).doesNotExist();
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.tidemark.pipeline.restore.request.BranchName;
 import io.tidemark.pipeline.restore.request.RecoveryTarget;
 import io.tidemark.pipeline.restore.request.RestoreRequest;
 import io.tidemark.pipeline.restore.request.RestoreSource;
+import io.tidemark.pipeline.restore.request.Standby;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -67,16 +68,20 @@ final class RivalBranchesTest {
     }
 
     private static void backup(String label, TwiceWritten.Backup made, TestRepository into) {
+        TestBackup.ofDirectory(header(label, made, BackupOrigin.PRIMARY)).store(into);
+    }
+
+    private static Header header(String label, TwiceWritten.Backup made, BackupOrigin origin) {
         Header header = Backups.header(
                 label,
                 1,
                 made.start().toString(),
                 made.stop().toString(),
                 "2026-11-27T02:00:00Z",
-                BackupOrigin.PRIMARY,
+                origin,
                 "START WAL LOCATION\n",
                 null);
-        TestBackup.ofDirectory(Backups.of(TwiceWritten.CLUSTER, header)).store(into);
+        return Backups.of(TwiceWritten.CLUSTER, header);
     }
 
     private RestoreRequest latest(String... branches) {
@@ -271,6 +276,21 @@ final class RivalBranchesTest {
                 .contains(wal.second().sha256(5));
         assertThat(String.join("\n", PlanText.lines(plan, ZoneOffset.UTC)))
                 .contains("--streamed " + wal.promotedAt(), "recovery ends where it begins, at " + wal.promotedAt());
+    }
+
+    /** Only a target could keep PostgreSQL from reading all of a file in {@code pg_wal}, and a standby must have none. */
+    @Test
+    void timelineWithoutWalYet_thatBeginsInTheBackupsOwnWal_isRefusedForAStandby() {
+        wal.first().store(repository, 1, 1, 6);
+        TwiceWritten.Backup made = wal.backupOfFirst();
+        TestBackup.ofDirectory(header("20261127T030000Z-0a1b2d", made, BackupOrigin.STANDBY)
+                        .withOwnWalUntil(made.start(), made.stop()))
+                .file("pg_wal/000000010000000000000004", wal.first().segment(4))
+                .store(repository);
+        repository.history(2, PROMOTED, "1\t" + made.stop() + "\tno recovery target specified\n");
+
+        assertThat(refusal(latest().asStandby(new Standby("host=db1", ""))))
+                .hasMessageContaining("a standby would replay that");
     }
 
     @Test
