@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param serverName the name that the server's certificate must have; null for the name of the host
  * @param protocols {@code TLSv1.3}, {@code TLSv1.2} or both
  * @param ciphers cipher suites by their IANA names; empty for Netty's list. PyKMIP with an RSA certificate accepts none of that
- *     list. It needs {@code TLS_RSA_WITH_AES_128_CBC_SHA256}, which has no forward secrecy
+ *     list. Give it an EC certificate, because Java 24 and later have switched off the suites that it offers for RSA
  * @param handshakeTimeout more than 10 s does not help with PyKMIP, which gives up then
  */
 public record TlsOptions(

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: RFC 8446, Alert Protocol; {@code docs/internals/kmip-servers.md} has the alerts that servers send.
  */
 final class TlsRefusals {
+    private static final String EC_CERTIFICATE =
+            "If the server is PyKMIP with an RSA certificate, give it an EC certificate";
+
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");
     private static final int AUTHENTICATION_NOT_SUCCESSFUL = 3;
     private static final String SHOW_ONE = "name the client's certificate and key";
@@ -113,8 +116,8 @@ final class TlsRefusals {
                     Check.NOTHING_IN_COMMON,
                     "this Java has switched off all protocol versions and cipher suites that were asked for: "
                             + offered(),
-                    "use others; jdk.tls.disabledAlgorithms in the file java.security lists what is disabled (in Java "
-                            + "25 also TLS_RSA_*)",
+                    "use others: Java 24 and later have switched off TLS_RSA_*, which has no forward secrecy. "
+                            + EC_CERTIFICATE + ", and name no cipher suite",
                     cause);
         }
         return words.contains("is not accepted by client preferences")
@@ -218,8 +221,7 @@ final class TlsRefusals {
     }
 
     private String wider() {
-        return "offer TLSv1.2 too, and name cipher suites that the server has (PyKMIP with an RSA certificate:"
-                + " TLS_RSA_WITH_AES_128_CBC_SHA256)";
+        return "offer TLSv1.2 too, or name a cipher suite that the server has. " + EC_CERTIFICATE;
     }
 
     private String ours() {

@@ -113,9 +113,9 @@ public final class KeyServerSettings {
             new SettingType.CipherName(),
             null,
             Disclosure.OPEN,
-            "Cipher suites by their IANA names, for a server that supports none with forward secrecy (such as PyKMIP with an RSA"
-                    + " certificate). Tidemark then offers only these. Without it, Netty's defaults.",
-            "TLS_RSA_WITH_AES_128_CBC_SHA256");
+            "Cipher suites by their IANA names, for a server that supports none of the default ones."
+                    + " Tidemark then offers only these. Without it, Netty's defaults.",
+            "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384");
 
     public static final Setting<String> TDE_KMIP_CIPHER = new Setting<>(
             "keys.tde.kmip.ciphers.#",
@@ -123,8 +123,8 @@ public final class KeyServerSettings {
             null,
             Disclosure.OPEN,
             "Cipher suites by their IANA names, for the KMIP servers that pg_tde's own providers name, in all clusters. Tidemark then offers them only these."
-                    + " PyKMIP with an RSA certificate needs this. Without it, Netty's defaults.",
-            "TLS_RSA_WITH_AES_128_CBC_SHA256");
+                    + " Without it, Netty's defaults.",
+            "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384");
 
     public static final Setting<Duration> KMIP_CONNECT_TIMEOUT = new Setting<>(
             "keys.provider.*.kmip.connect-timeout",

@@ -26,7 +26,7 @@ public final class KmipFailure {
         return new KeysFailed(reason(failure), String.valueOf(failure.getMessage()), hint, failure);
     }
 
-    /** Returns the client's hint. If the server shares no cipher suite with us, the hint names the setting that helps. */
+    /** Returns the client's hint. If the server shares no cipher suite with us, the hint names the setting for them. */
     static String hint(KmipException failure, KeyProviderSettings.InKmip settings) {
         if (!(failure instanceof TlsRefused refused) || refused.check() != TlsRefused.Check.NOTHING_IN_COMMON) {
             return failure.hint();
@@ -35,8 +35,9 @@ public final class KmipFailure {
                 ? KeyServerSettings.TDE_KMIP_CIPHER.key("0")
                 : KeyServerSettings.KMIP_CIPHER.key(settings.name(), "0");
         return settings.ciphers().isEmpty()
-                ? "name a cipher suite that the server has. For PyKMIP with an RSA certificate: --set " + setting
-                        + "=TLS_RSA_WITH_AES_128_CBC_SHA256, which has no forward secrecy; `tidemark setup` writes that option into the configuration"
+                ? "if the server is PyKMIP with an RSA certificate, give it an EC certificate. For another server, name a cipher"
+                        + " suite that it has: --set " + setting
+                        + "=NAME; `tidemark setup` writes that option into the configuration"
                 : failure.hint() + "; the setting is " + setting;
     }
 

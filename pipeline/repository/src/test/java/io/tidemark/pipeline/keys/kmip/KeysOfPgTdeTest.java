@@ -100,12 +100,14 @@ final class KeysOfPgTdeTest {
             assertThatThrownBy(ofPgTde.apply(keys(servers, files)).fetch(first)::block)
                     .isInstanceOfSatisfying(
                             KeysFailed.class,
-                            refused -> assertThat(refused.hint().orElseThrow()).contains("--set " + setting));
+                            refused -> assertThat(refused.hint().orElseThrow())
+                                    .contains("EC certificate", "--set keys.tde.kmip.ciphers.0=NAME")
+                                    .doesNotContain(suite));
             assertThatThrownBy(kms.provider().fetch(first)::block)
                     .isInstanceOfSatisfying(
                             KeysFailed.class,
                             refused -> assertThat(refused.hint().orElseThrow())
-                                    .contains("--set keys.provider.under-test.kmip.ciphers.0=" + suite));
+                                    .contains("--set keys.provider.under-test.kmip.ciphers.0=NAME"));
 
             ofPgTde.apply(keys(servers, files, setting)).fetch(first).block().close();
         } finally {
