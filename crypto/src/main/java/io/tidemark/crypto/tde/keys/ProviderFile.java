@@ -33,6 +33,7 @@ public final class ProviderFile {
     private static final int OPTIONS_BYTES = 1024;
     private static final int TYPE = OPTIONS + OPTIONS_BYTES;
     private static final int DELETED = 0;
+    private static final int MOST_TYPES = 127;
 
     private final byte[] content;
     private final List<Provider> providers;
@@ -143,6 +144,25 @@ public final class ProviderFile {
     /** Returns the damaged records. Their providers are in no list. */
     public List<DamagedTdeFile> faults() {
         return faults;
+    }
+
+    /**
+     * Describes the provider of one of the {@link #faults()}, if its record is sound but for a type that a later pg_tde may have added. pg_tde
+     * numbers its types one after the other, so a large number is damage.
+     */
+    public Optional<String> ofUnknownType(DamagedTdeFile fault) {
+        int start = (int) fault.offset() - TYPE;
+        int type = start % RECORD_BYTES == 0 ? little(content).getInt(start + TYPE) : DELETED;
+        if (type <= Type.values().length || type > MOST_TYPES) {
+            return Optional.empty();
+        }
+        try {
+            byte[] name = Content.text(content, start + NAME, NAME_BYTES, start + NAME, "name of the provider");
+            return Optional.of("key provider \"" + new String(name, UTF_8) + "\" has type " + type
+                    + ", which this version of Tidemark does not know");
+        } catch (DamagedTdeFile alsoDamaged) {
+            return Optional.empty();
+        }
     }
 
     public Optional<Provider> provider(int id) {

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.tde;
 
 import io.tidemark.crypto.DamagedTdeFile;
 import io.tidemark.crypto.postgres.RelFileLocator;
+import io.tidemark.crypto.tde.keys.ProviderFile;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.NotInThisVersion;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *     damaged part
  */
 public record KeyDamage(String file, @Nullable RelFileLocator relation, TidemarkException why) {
+    static final String KNOWN_PROVIDERS =
+            "this version knows providers of the types file, vault-v2 and kmip: upgrade Tidemark, or give pg_tde a principal key at one of those";
+
     private static final long DEFAULT_TABLESPACE = 1663;
 
     static KeyDamage ofRelation(String file, RelFileLocator relation, DamagedTdeFile damaged) {
@@ -47,9 +51,9 @@ public record KeyDamage(String file, @Nullable RelFileLocator relation, Tidemark
         for (long owner : files.providerOwners()) {
             String file = TdeFiles.providersName(owner);
             files.providers(owner).stream()
-                    .flatMap(providers -> providers.faults().stream())
+                    .flatMap(providers -> providers.faults().stream().map(fault -> ofProvider(file, providers, fault)))
                     .findFirst()
-                    .ifPresent(fault -> damage.put(file, of(file, "a key provider is damaged", fault)));
+                    .ifPresent(first -> damage.put(file, first));
         }
         files.headers().forEach((keys, header) -> {
             long owner = TdeFiles.providerOwner(header.info());
@@ -65,6 +69,16 @@ public record KeyDamage(String file, @Nullable RelFileLocator relation, Tidemark
             }
         });
         return List.copyOf(damage.values());
+    }
+
+    private static KeyDamage ofProvider(String file, ProviderFile providers, DamagedTdeFile fault) {
+        return providers
+                .ofUnknownType(fault)
+                .map(unknown -> new KeyDamage(
+                        file,
+                        null,
+                        new NotInThisVersion(TdeFiles.DIRECTORY + "/" + file + ": " + unknown, KNOWN_PROVIDERS)))
+                .orElseGet(() -> of(file, "a key provider is damaged", fault));
     }
 
     static KeyDamage of(String file, String what, DamagedTdeFile damaged) {

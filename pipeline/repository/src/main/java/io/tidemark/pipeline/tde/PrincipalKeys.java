@@ -200,6 +200,16 @@ public final class PrincipalKeys {
 
     /** Returns the failure for a key whose provider is in none of the files. */
     public static KeysFailed undescribed(PrincipalKeyHeader.Info info, TdeFiles files) {
+        Optional<String> unknown = files.providers(TdeFiles.providerOwner(info)).stream()
+                .flatMap(file -> file.faults().stream().flatMap(fault -> file.ofUnknownType(fault).stream()))
+                .findFirst();
+        if (unknown.isPresent()) {
+            return new KeysFailed(
+                    Reason.UNUSABLE,
+                    "principal key \"" + info.name() + "\" cannot be fetched: " + unknown.get(),
+                    KeyDamage.KNOWN_PROVIDERS,
+                    null);
+        }
         String damage = files.providers(TdeFiles.providerOwner(info)).stream()
                 .flatMap(file -> file.faults().stream())
                 .map(fault -> "; " + TdeFiles.providersName(TdeFiles.providerOwner(info)) + " is damaged: "

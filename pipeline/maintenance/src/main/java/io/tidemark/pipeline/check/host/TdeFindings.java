@@ -9,6 +9,7 @@ import io.tidemark.kmip.UniqueIdentifier;
 import io.tidemark.kmip.client.KmipHost;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.RewindAdvice;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.TdeSettings;
@@ -18,6 +19,7 @@ import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.kmip.Peril;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.tde.KeyOpening;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.tde.OpenedFiles;
 import io.tidemark.pipeline.tde.PrincipalKeyUse;
 import io.tidemark.pipeline.tde.PrincipalKeys;
@@ -93,8 +95,16 @@ record TdeFindings(
                                     .findings(cluster.check().maxKeyAge(), clock.instant())
                                     .forEach(report::add);
                             inMemory(dataDirectory).forEach(report::add);
-                            report.add(RewoundNode.finding(NAME, dataDirectory));
+                            RewoundNode.finding(NAME, dataDirectory).ifPresent(report::add);
+                            // The probe of the server knows pg_tde's version, and gives this advice by that.
+                            if (server == null || !server.loads(NAME)) {
+                                report.add(RewindAdvice.unsafe(NAME));
+                            }
                         }));
+        if (Files.isDirectory(dataDirectory.resolve(OpenPgTde.NAME))
+                && (server == null || !server.loads(OpenPgTde.NAME))) {
+            report.warn(OpenPgTde.FOUND, OpenPgTde.HINT);
+        }
         leftovers().forEach(report::add);
     }
 
@@ -200,7 +210,7 @@ record TdeFindings(
                 .forEach(damage -> findings.add(Finding.failed(
                         NAME,
                         damage.file().endsWith("_providers")
-                                ? "the keys at a damaged provider cannot be fetched: "
+                                ? "the keys at this provider cannot be fetched: "
                                 : damage.file().equals(TdeFiles.WAL_KEYS)
                                         ? "WAL whose keys cannot be read is archived still encrypted and not verified: "
                                         : "relations whose keys cannot be read are backed up still encrypted and not verified: ",

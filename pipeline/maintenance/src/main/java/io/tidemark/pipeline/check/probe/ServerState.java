@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,5 +86,12 @@ public record ServerState(
         return value != null && value.matches("-?[0-9]{1,18}")
                 ? OptionalLong.of(Long.parseLong(value))
                 : OptionalLong.empty();
+    }
+
+    /** Returns whether {@code shared_preload_libraries} has this library, with or without a path and quotes. */
+    public boolean loads(String library) {
+        return Pattern.compile("(^|[,/\"\\s])" + Pattern.quote(library) + "($|[,.\"\\s])")
+                .matcher(setting("shared_preload_libraries").orElse(""))
+                .find();
     }
 }

@@ -9,10 +9,13 @@ import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 
@@ -80,7 +83,11 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                     connection ->
                             await(connection.query(DATABASES)).rows().forEach(row -> names.add(text(row, "datname"))));
             List<TdeAdvice.Database> databases = new ArrayList<>();
-            names.stream().limit(MOST_DATABASES).forEach(name -> examineDatabase(report, name, databases));
+            AtomicReference<String> version = new AtomicReference<>("");
+            names.stream()
+                    .limit(MOST_DATABASES)
+                    .forEach(name -> examineDatabase(report, name, databases, version::set));
+            new TdeVersion(String.valueOf(version.get())).findings().forEach(report::add);
             TdeAdvice.of(state, databases).forEach(report::add);
             if (names.size() > MOST_DATABASES) {
                 report.skip(names.size() - MOST_DATABASES + " databases beyond the first " + MOST_DATABASES
@@ -90,10 +97,13 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
     }
 
     static boolean isLoaded(ServerState state) {
-        return state.setting("shared_preload_libraries").orElse("").contains("pg_tde");
+        return state.loads(NAME);
     }
 
     static Finding loaded(ServerState state) {
+        if (state.loads(OpenPgTde.NAME)) {
+            return Finding.warning(NAME, OpenPgTde.FOUND, OpenPgTde.HINT);
+        }
         if (!isLoaded(state)) {
             return Finding.ok(NAME, "not loaded");
         }
@@ -109,8 +119,9 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                 : Finding.ok(NAME, "loaded, WAL is not encrypted");
     }
 
-    /** @param databases gets the database if it has the extension */
-    private void examineDatabase(ProbeReport report, String database, List<TdeAdvice.Database> databases) {
+    /** If the database has the extension, {@code databases} gets it, and {@code version} that of the loaded library. */
+    private void examineDatabase(
+            ProbeReport report, String database, List<TdeAdvice.Database> databases, Consumer<String> version) {
         try {
             access.with(database, connection -> {
                 List<Trigger> triggers = await(connection.query(TRIGGERS)).rows().stream()
@@ -118,10 +129,12 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                         .toList();
                 // Without the trigger functions, the database does not have the extension.
                 if (!triggers.isEmpty()) {
-                    List<QueryResult.Row> plain = await(connection.query(String.format(
-                                    Locale.ROOT,
-                                    PLAIN,
-                                    RoleSql.identifier(triggers.get(0).schema()))))
+                    String schema = RoleSql.identifier(triggers.get(0).schema());
+                    version.accept(text(
+                            await(connection.query("SELECT " + schema + ".pg_tde_version() AS version"))
+                                    .single(),
+                            "version"));
+                    List<QueryResult.Row> plain = await(connection.query(String.format(Locale.ROOT, PLAIN, schema)))
                             .rows();
                     long number = plain.isEmpty() ? 0 : Long.parseLong(text(plain.get(0), "number"));
                     judged(

@@ -94,6 +94,29 @@ final class TdeFindingsTest {
     }
 
     @Test
+    void providerOfAnUnknownType_isNamed_andIsNoDamage() throws IOException {
+        Path file = data.resolve("pg_tde/1664_providers");
+        byte[] providers = Files.readAllBytes(file);
+        providers[1156] = 4;
+        Files.write(file, providers);
+
+        assertThat(findings())
+                .isNotEmpty()
+                .allSatisfy(finding ->
+                        assertThat(finding.text()).contains("has type 4").doesNotContain("damaged"));
+    }
+
+    @Test
+    void directoryOfTheFork_isAWarning() throws IOException {
+        Files.move(data.resolve("pg_tde"), data.resolve("open_pg_tde"));
+
+        assertThat(findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.verdict()).isEqualTo(Verdict.WARN);
+            assertThat(finding.text()).contains("open_pg_tde");
+        });
+    }
+
+    @Test
     void availableKeys_areOk() {
         assertThat(findings()).singleElement().satisfies(finding -> {
             assertThat(finding.verdict()).isEqualTo(Verdict.OK);

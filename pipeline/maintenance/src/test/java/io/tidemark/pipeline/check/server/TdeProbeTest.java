@@ -9,6 +9,8 @@ import io.tidemark.pipeline.check.server.TdeProbe.Trigger;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TdeProbeTest {
     private static final Trigger FIRES = new Trigger("public", "");
@@ -51,6 +53,31 @@ final class TdeProbeTest {
         assertThat(findings.get(0).hint()).startsWith("ALTER EVENT TRIGGER pg_tde_ddl_end ENABLE ALWAYS;");
         assertThat(findings.get(1).text())
                 .contains("7 tables of tde_heap NOT encrypted: cards, shop.orders, people, …");
+    }
+
+    @Test
+    void fork_isNamed_andNotTakenForPgTdeWithoutEncryption() {
+        Finding finding = TdeProbe.loaded(States.healthy()
+                .with("shared_preload_libraries", "auto_explain, \"$libdir/open_pg_tde\"")
+                .state());
+
+        assertThat(finding.verdict()).isEqualTo(Verdict.WARN);
+        assertThat(finding.text()).contains("open_pg_tde");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "pg_tde 2.2.0, with which Tidemark was tested, pg_tde_rewind are unsafe",
+        "pg_tde 2.1.2, tested only with, pg_tde_rewind are unsafe",
+        "pg_tde 2.2.1, tested only with, is untested",
+        "pg_tde 2.10, tested only with, is untested",
+        "'', not known, pg_tde_rewind are unsafe"
+    })
+    void version_decidesOnTheAdvice(String version, String tested, String rewind) {
+        List<Finding> findings = new TdeVersion(version).findings();
+
+        assertThat(findings.get(0).text()).contains(version, tested);
+        assertThat(findings.get(1).text()).contains(rewind);
     }
 
     private static States loaded(String walEncrypt) {

@@ -34,6 +34,7 @@ import io.tidemark.pipeline.restore.tde.LackingKeys;
 import io.tidemark.pipeline.restore.tde.LaterKeyFiles;
 import io.tidemark.pipeline.restore.tde.WalOnDisk;
 import io.tidemark.pipeline.tde.CaptureReader;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.pipeline.tde.replay.ReplayedKeys;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class KeyPlanning {
     private final Draft draft;
     private final ManifestSurvey survey;
     private final SmallFiles files;
-    private final Map<FilePath, Mono<StoredFile>> storedRings = new ConcurrentHashMap<>();
+    private final Map<FilePath, Mono<StoredFile>> storedFiles = new ConcurrentHashMap<>();
 
     KeyPlanning(
             RestoreRequest request,
@@ -111,6 +112,9 @@ final class KeyPlanning {
      * @param settings has read the facts of the archived WAL
      */
     Outcome plan(ReplayedSettings settings) {
+        if (survey.isAtTop(OpenPgTde.NAME) && !survey.encrypted().isKnown()) {
+            return withFork();
+        }
         LaterKeySearch search = new LaterKeySearch(destination, draft, sources.presentFiles());
         boolean known = survey.encrypted().isKnown();
         boolean captured = known || search.hasCaptures();
@@ -128,6 +132,22 @@ final class KeyPlanning {
         return known || needsKeys(later)
                 ? withKeys(later)
                 : withoutKeys(later.replay().firstRecord(), captured);
+    }
+
+    /** The files of the fork are restored as they are. Only its own wrapper around restore_command can encrypt the WAL for it. */
+    private Outcome withFork() {
+        boolean encryptsWal = awaitOptional(storedFile(FilePath.of(OpenPgTde.WAL_KEYS)))
+                .filter(keys -> OpenPgTde.hasRanges(keys.size()))
+                .isPresent();
+        if (choice.needsPgTde()) {
+            throw OpenPgTde.refusal("the options for pg_tde's keys cannot be used");
+        }
+        if (encryptsWal && !survey.ownWal().isEmpty()) {
+            throw OpenPgTde.refusal("the WAL in this backup cannot be encrypted for pg_wal");
+        }
+        String note = "WARNING: " + OpenPgTde.FOUND
+                + (encryptsWal ? ". Recovery stops unless you put the fork's wrapper around restore_command" : "");
+        return new Outcome(null, List.of(), List.of(note), encryptsWal);
     }
 
     private boolean needsKeys(LaterKeyFiles later) {
@@ -164,18 +184,18 @@ final class KeyPlanning {
         Path root = destination.directory().toAbsolutePath().normalize();
         StoredText text = files.text();
         CopyRings rings = new CopyRings(
-                root, path -> storedRing(path).flatMap(text::bytes), path -> presentRing(path.under(root)));
+                root, path -> storedFile(path).flatMap(text::bytes), path -> presentRing(path.under(root)));
         KeyPreparation preparation = new KeyPreparation(
                 survey.encrypted(), choice, sources, draft.backup().cluster(), replayed, rings, clock);
         KeyPlan keys = preparation.plan(
                 new CaptureReader(draft.source().objects(), draft.system().system()), advice::about);
-        keys.unwantedRings().forEach(ring -> awaitOptional(storedRing(ring)).ifPresent(survey::leaveOut));
+        keys.unwantedRings().forEach(ring -> awaitOptional(storedFile(ring)).ifPresent(survey::leaveOut));
         return planned(preparation, keys, later.replay(), await(files.configuration()));
     }
 
-    /** Few clusters have a key ring in their data directory, and these have one. Then the manifest is read once more. */
-    private Mono<StoredFile> storedRing(FilePath path) {
-        return storedRings.computeIfAbsent(
+    /** Reads the manifest once more. Few restores need that, such as those with a key ring in the data directory. */
+    private Mono<StoredFile> storedFile(FilePath path) {
+        return storedFiles.computeIfAbsent(
                 path,
                 ring -> draft.manifest()
                         .ofType(StoredFile.class)
@@ -225,6 +245,13 @@ final class KeyPlanning {
                             ? "For another restore, remove the directory first. "
                             : "")
                     + advice.about(lacking));
+        }
+        if (choice.principalKey() != null
+                && destination.standby() == null
+                && PatroniSigns.isNode(destination, survey)) {
+            notes.add(
+                    "before you start Patroni on the other nodes, take a backup of this one, and give them the files of the new key provider:"
+                            + " older backups ask for the old principal key");
         }
         if (choice.principalKey() != null) {
             notes.add("the restored server still lists the origin's key providers, and uses none of them:"

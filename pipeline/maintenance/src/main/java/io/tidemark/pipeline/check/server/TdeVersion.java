@@ -1,0 +1,51 @@
+package io.tidemark.pipeline.check.server;
+
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.RewindAdvice;
+import io.tidemark.pipeline.config.Advice;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What is known about the version of pg_tde that a server has loaded.
+ *
+ * @param text what {@code pg_tde_version()} returns, such as {@code pg_tde 2.2.0}; empty if no database has the extension
+ */
+record TdeVersion(String text) {
+    private static final String TESTED = "pg_tde 2.2.0";
+    private static final int[] LAST_UNSAFE_REWIND = {2, 2, 0};
+    private static final Pattern NUMBER = Pattern.compile("pg_tde ([0-9]{1,6}(?:\\.[0-9]{1,6}){1,2}).*");
+
+    List<Finding> findings() {
+        return List.of(tested(), rewind());
+    }
+
+    private Finding tested() {
+        if (text.isEmpty()) {
+            return Finding.skipped(
+                    TdeProbe.NAME, "its version is not known, because no database that was checked has the extension");
+        }
+        return text.equals(TESTED)
+                ? Finding.ok(TdeProbe.NAME, "the version is " + text + ", with which Tidemark was tested")
+                : Finding.advice(
+                        Advice.UNTESTED_VERSION,
+                        TdeProbe.NAME,
+                        "the version is " + text + ", and Tidemark was tested only with " + TESTED,
+                        "`tidemark rehearse` shows whether its backups restore");
+    }
+
+    private Finding rewind() {
+        Matcher number = NUMBER.matcher(text);
+        boolean reEncrypts = number.matches()
+                && Arrays.compare(
+                                Stream.of(number.group(1).split("\\.", -1))
+                                        .mapToInt(Integer::parseInt)
+                                        .toArray(),
+                                LAST_UNSAFE_REWIND)
+                        > 0;
+        return reEncrypts ? RewindAdvice.untested(TdeProbe.NAME, text) : RewindAdvice.unsafe(TdeProbe.NAME);
+    }
+}
