@@ -121,6 +121,10 @@ final class RepositorySearch {
         }
         return deliverFrom(normal)
                 .switchIfEmpty(Mono.defer(() -> deliverOtherForm(normal)))
+                // Pieces need no key of the node that has written the WAL.
+                .onErrorResume(
+                        Unreadable::isDamagedOrWithoutKey,
+                        why -> deliverStreamed().switchIfEmpty(Mono.error(why)))
                 .switchIfEmpty(Mono.defer(this::deliverStreamed))
                 .switchIfEmpty(Mono.defer(() -> deliverFrom(normal)));
     }

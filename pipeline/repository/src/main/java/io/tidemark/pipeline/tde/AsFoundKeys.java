@@ -1,6 +1,8 @@
 package io.tidemark.pipeline.tde;
 
 import io.tidemark.crypto.postgres.WalLocation;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.failure.KeysFailed;
 import java.time.Duration;
 import java.util.List;
@@ -47,14 +49,27 @@ public final class AsFoundKeys implements AutoCloseable {
                                 .<InternalKeys>dematerialize()
                                 .doOnNext(this::own)
                                 .cache())
+                // The capture may also have a newer range, whose key this segment does not need.
+                .onErrorResume(
+                        KeysFailed.class,
+                        why -> keys.ofEarlier(
+                                        segment.name().node(), segment.capture(), ranges -> opens(ranges, segment))
+                                .doOnNext(this::own)
+                                .switchIfEmpty(Mono.error(why)))
                 .doOnNext(keys -> requireRange(keys, segment));
+    }
+
+    private static boolean opens(WalRangeTable ranges, AsFoundSegment segment) {
+        WalSegmentName name = segment.segment();
+        return ranges.part(
+                        new WalLocation(name.timeline(), name.start(segment.size())),
+                        segment.size().bytes())
+                .isOpen();
     }
 
     /** Refuses a segment whose own range has a damaged key. Segments in other ranges can still be decrypted. */
     private static void requireRange(InternalKeys keys, AsFoundSegment segment) {
-        WalLocation start =
-                new WalLocation(segment.segment().timeline(), segment.segment().start(segment.size()));
-        if (!keys.wal().part(start, segment.size().bytes()).isOpen()) {
+        if (!opens(keys.wal(), segment)) {
             throw new KeysFailed(
                     "the key of " + segment.segment() + " was damaged in " + TdeFiles.DIRECTORY + "/"
                             + TdeFiles.WAL_KEYS + " when the segment was archived, and no earlier capture has it",

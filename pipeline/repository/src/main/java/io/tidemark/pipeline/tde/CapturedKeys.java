@@ -6,6 +6,7 @@ import io.tidemark.crypto.tde.keys.WalKeyFile;
 import io.tidemark.crypto.tde.wal.WalRangeTable;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
 import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -48,7 +50,7 @@ public final class CapturedKeys {
 
     /**
      * Returns the keys for the WAL that the node wrote up to a capture, given. They come from the repository if they were
-     * stored with this capture or a later one. Otherwise they come from the capture's files, and the principal key that these
+     * stored with any capture of the node. Otherwise they come from the capture's files, and the principal key that these
      * name is fetched.
      *
      * @return fails with {@link KeysFailed} if the principal key is not available, or if this version does not know the format
@@ -69,7 +71,9 @@ public final class CapturedKeys {
         }
         WalKeyFile ranges = files.walKeys()
                 .orElseThrow(() -> new IntegrityFailed("capture " + capture + " of node " + node + " has no WAL keys"));
+        // A new principal key makes a new capture, but the keys of the WAL stay the same.
         return kept(node, perhapsLater(capture), keys -> within(ranges, keys))
+                .switchIfEmpty(ofEarlier(node, capture, ranges, WalRangeTable::isOpen))
                 .switchIfEmpty(Mono.defer(() -> opened(files).flatMap(keys -> completed(node, capture, ranges, keys))))
                 .onErrorResume(
                         KeysFailed.class,
@@ -77,6 +81,34 @@ public final class CapturedKeys {
                                 // The newer principal key may be on another server, which may answer later.
                                 .onErrorMap(KeysFailed.class, newer -> newer.isTransient() ? newer : why)
                                 .switchIfEmpty(Mono.error(why)));
+    }
+
+    /** Returns keys that are enough for a part of the capture's WAL, from an earlier capture, given. Empty if none has them. */
+    Mono<InternalKeys> ofEarlier(Node node, CaptureName capture, Predicate<WalRangeTable> enough) {
+        return captures.files(node, capture)
+                .flatMap(files -> Mono.justOrEmpty(files.walKeys()))
+                .onErrorComplete(Unreadable::isAboutOneObject)
+                .flatMap(ranges -> ofEarlier(node, capture, ranges, enough));
+    }
+
+    private Mono<InternalKeys> ofEarlier(
+            Node node, CaptureName capture, WalKeyFile ranges, Predicate<WalRangeTable> enough) {
+        return earlier(node, capture)
+                .map(keys -> within(ranges, keys))
+                .filter(keys -> enough.test(keys.wal()))
+                .doOnDiscard(InternalKeys.class, InternalKeys::close)
+                .next();
+    }
+
+    /** Emits the keys that were stored with earlier captures, newest first, given. */
+    private Flux<InternalKeys> earlier(Node node, CaptureName capture) {
+        return captures.keysOf(node)
+                .filter(earlier -> earlier.compareTo(capture) < 0)
+                .collectList()
+                .flatMapIterable(CapturedKeys::newestFirst)
+                .take(MOST_EARLIER)
+                .transform(inTurn(earlier -> captures.keys(node, earlier).onErrorComplete(CapturedKeys::isLost), 1))
+                .onErrorComplete(AccessRefused.class);
     }
 
     private static boolean isLost(Throwable error) {
@@ -129,12 +161,7 @@ public final class CapturedKeys {
     private Mono<InternalKeys> completed(Node node, CaptureName capture, WalKeyFile ranges, InternalKeys keys) {
         return keys.wal().isOpen()
                 ? Mono.just(keys)
-                : captures.keysOf(node)
-                        .filter(earlier -> earlier.compareTo(capture) < 0)
-                        .collectList()
-                        .flatMapIterable(CapturedKeys::newestFirst)
-                        .take(MOST_EARLIER)
-                        .transform(inTurn(earlier -> captures.keys(node, earlier), 1))
+                : earlier(node, capture)
                         .map(earlier -> {
                             try (earlier) {
                                 return new InternalKeys(
@@ -144,7 +171,6 @@ public final class CapturedKeys {
                         .filter(whole -> whole.wal().isOpen())
                         .doOnDiscard(InternalKeys.class, InternalKeys::close)
                         .next()
-                        .onErrorResume(AccessRefused.class, withheld -> Mono.empty())
                         .doOnNext(whole -> keys.close())
                         .defaultIfEmpty(keys);
     }

@@ -154,8 +154,23 @@ public final class StoredSegments {
                         StoredSegments::mayBeElsewhere,
                         why -> otherForms(segment, why)
                                 .flatMapMany(forms -> forms.get(0).isEncrypted()
-                                        ? objects.encryptedSegments().decrypted(objects, forms)
+                                        ? decryptedOrStreamed(segment, size, forms)
                                         : objects.file(forms.get(0).name().objectName(), size.bytes(), facts -> {})));
+    }
+
+    /** The pieces of a segment stay until it is stored decrypted, and need no key of pg_tde. */
+    private Flux<ByteBuf> decryptedOrStreamed(WalSegmentName segment, WalSegmentSize size, List<SegmentForm> forms) {
+        Resumption given = new Resumption(objectOf(segment));
+        StreamedSegments pieces = new StreamedSegments(objects, system);
+        return objects.encryptedSegments()
+                .decrypted(objects, forms)
+                .doOnNext(given::count)
+                .onErrorResume(
+                        Unreadable::isDamagedOrWithoutKey,
+                        why -> pieces.coverWithin(segment, size)
+                                .filter(StreamedSegments.Cover::isWhole)
+                                .switchIfEmpty(Mono.error(why))
+                                .flatMapMany(cover -> given.rest(pieces.content(cover))));
     }
 
     /**

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.expiry.Tombstone;
 import io.tidemark.pipeline.catalog.heads.BackupHeads;
@@ -80,6 +81,11 @@ final class ClusterReader {
         void countOtherForms(WalAsFound asFound) {
             asFound.segments().forEach(segment -> system.insert(segment, segmentSize()));
             system.rivalSegments().forEach(rival -> system.insert(rival, segmentSize()));
+        }
+
+        /** Returns whether streamed pieces hold all of a segment. */
+        boolean isStreamed(WalSegmentName segment) {
+            return system.inventory().streamed().endIn(segment, segmentSize()).equals(segment.end(segmentSize()));
         }
 
         StoredCluster withHistories(Map<TimelineId, StoredHistory> others) {

@@ -328,7 +328,10 @@ public final class RestorePlanner {
                 .filter(fork -> !timelines.isAbandoned(fork))
                 .toList();
         proof.requireTarget(complete, last.nearest(goal.target(), complete), choice.path(), forks);
-        List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path());
+        // A segment that was streamed to its end can be read without a key of pg_tde.
+        List<WalSegmentName> closed = proof.replayed(asFound.segments(), choice.path()).stream()
+                .filter(segment -> !cluster.isStreamed(segment))
+                .toList();
         asFound.requireOpen(closed);
         var found = await(Mono.zip(sequential(last::known), sequential(search::find)));
         proof.requireRecordAtTarget(found.getT2());

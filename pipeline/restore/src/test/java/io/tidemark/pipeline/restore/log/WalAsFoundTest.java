@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.restore.log;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,10 +12,14 @@ import io.tidemark.crypto.tde.TdeSet;
 import io.tidemark.crypto.tde.keys.PrincipalKeyHeader;
 import io.tidemark.crypto.tde.wal.WalCipher;
 import io.tidemark.pipeline.catalog.layout.Node;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Capture;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.SmallDocuments;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.testing.Backups;
 import io.tidemark.pipeline.catalog.testing.TestBackup;
+import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.catalog.testing.Wal;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.KeysFailed;
@@ -135,6 +140,26 @@ final class WalAsFoundTest {
                 .hasMessageContaining(OUTAGE + " and 1 more on the way to the target")
                 .hasMessageContaining("keyring.per");
         assertThat(Files.exists(bench.target())).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void segmentWhoseKeysAreLost_isOnTheWayIfItWasStreamed() {
+        stored(TdeOrigin.Keys.KEPT);
+        bench.repository.walAsFound(OUTAGE, new Capture(new Node("db9-000000"), capture.capture()), encrypted(OUTAGE));
+        byte[] plain = encrypted(OUTAGE, encrypted(OUTAGE));
+        int length = StreamedSegments.MOST_PIECE_BYTES;
+        for (int at = 0; at < plain.length; at += length) {
+            Lsn start = OUTAGE.start(Wal.SIZE).plus(at);
+            await(SmallDocuments.put(
+                    bench.repository.objects(),
+                    ObjectNames.streamPiece(Backups.SYSTEM, OUTAGE.timeline(), start, start.plus(length)),
+                    StreamedSegments.KIND,
+                    Arrays.copyOfRange(plain, at, at + length),
+                    TestRepository.ARCHIVED));
+        }
+
+        assertThat(bench.plan(sources(), KeyChoice.ORIGINS).through()).contains(OUTAGE.toString());
     }
 
     @Test
