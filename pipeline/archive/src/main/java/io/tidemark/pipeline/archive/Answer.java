@@ -30,9 +30,14 @@ public sealed interface Answer {
         /** The repository could not be reached. The next try may succeed. */
         UNREACHABLE,
         /**
-         * The store itself does not answer, as a separate request without any key has shown. Only {@link StreamingStandby} finds this out.
+         * The store itself does not answer, as a separate request without any key has shown. Or a key is not available, and it is not known how much
+         * WAL the standby has. Only for standbys.
          */
-        STORE_AWAY,
+        OUTAGE,
+
+        /** The repository has commits that the standby lacks, but they cannot be delivered. */
+        BEHIND,
+
         /** Damage, wrong keys or a wrong configuration: a person has to do something. */
         WRONG
     }

@@ -1,7 +1,10 @@
 package io.tidemark.pipeline.archive;
 
+import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.Severity;
+import io.tidemark.pipeline.failure.SystemWords;
 
 /** What archive-push and archive-get report. */
 final class ArchiveEvent {
@@ -88,7 +91,7 @@ final class ArchiveEvent {
     static final EventKind STORE_AWAY = new EventKind(
             "TM-ARC-051",
             Severity.WARN,
-            "the store does not answer: this standby does not wait for it, and asks it again in 20 s");
+            "the store does not answer: for the next 20 s, this standby waits only briefly for it");
 
     static final EventKind PROMOTED_WITHOUT_ARCHIVE = new EventKind(
             "TM-ARC-052",
@@ -99,7 +102,24 @@ final class ArchiveEvent {
     static final EventKind PROMOTION_WAITS = new EventKind(
             "TM-ARC-053",
             Severity.ERROR,
-            "the store does not answer, and the promotion waits for it, because this standby may lack archived WAL");
+            "the archive cannot be asked, and the promotion waits for it, because this standby may lack archived WAL");
+
+    static final EventKind NOT_FINISHED = new EventKind(
+            "TM-ARC-055",
+            Severity.INFO,
+            "the standby got this segment before it was complete: it is archived when the rest has been streamed");
+    static final EventKind DIVERGED = new EventKind(
+            "TM-ARC-056",
+            Severity.WARN,
+            "this old leader has a checkpoint after the fork: it starts without the new timeline, so that Patroni can rebuild it");
 
     private ArchiveEvent() {}
+
+    /** Returns an event about a doubt. */
+    static Event about(EventKind kind, FetchRequest request, Answer.InDoubt doubt) {
+        return Event.of(kind)
+                .with("file", request.file())
+                .with("repository", doubt.repository())
+                .with("why", SystemWords.of(doubt.why()));
+    }
 }

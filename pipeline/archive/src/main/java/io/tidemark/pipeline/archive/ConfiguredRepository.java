@@ -25,6 +25,10 @@ public record ConfiguredRepository(
         this(name, requirement, name, opening);
     }
 
+    ConfiguredRepository openedBy(Mono<Repository> other) {
+        return new ConfiguredRepository(name, requirement, place, other, store);
+    }
+
     boolean required() {
         return requirement == Requirement.REQUIRED;
     }

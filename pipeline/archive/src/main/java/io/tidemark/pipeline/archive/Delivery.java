@@ -18,6 +18,7 @@ import io.tidemark.pipeline.stage.DurableFile.Admission;
 import io.tidemark.pipeline.stage.DurableFile.Synchronising;
 import io.tidemark.pipeline.stage.WalCipherStage;
 import io.tidemark.pipeline.stage.WrittenEnd;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,6 +80,11 @@ final class Delivery {
         this.events = events;
     }
 
+    /** Returns a delivery that waits this long for the principal key of pg_tde. */
+    Delivery withPatience(Duration other) {
+        return new Delivery(origin, server, other, files, random, events);
+    }
+
     /**
      * Completes when the file is at its destination. If this fails or is cancelled, the destination is as it was.
      *
@@ -136,6 +142,12 @@ final class Delivery {
      * for ever.
      */
     private DurableFile destination(FetchRequest request, Synchronising synchronising, Admission admission) {
+        // A wrapper of the fork names a file elsewhere, and encrypts it itself.
+        if (request.file().segment().isPresent()
+                && origin.isInWal(request.destination())
+                && OpenPgTde.encryptsWal(origin.directory())) {
+            throw OpenPgTde.refusal(request.file() + " is not fetched: it would be unencrypted in pg_wal");
+        }
         byte[] unique = new byte[8];
         random.nextBytes(unique);
         return new DurableFile(

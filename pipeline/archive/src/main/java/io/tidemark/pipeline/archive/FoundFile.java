@@ -46,6 +46,11 @@ record FoundFile(
                 cover.end());
     }
 
+    /** Returns the same file with another way to its bytes. */
+    FoundFile with(Supplier<Flux<ByteBuf>> other) {
+        return new FoundFile(repository, object, other, history, writtenEnd);
+    }
+
     /**
      * Returns this segment with zeros from a position on. The object is still read to its end, which proves its bytes.
      *

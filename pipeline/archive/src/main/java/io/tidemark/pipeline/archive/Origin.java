@@ -11,14 +11,9 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.postgres.ClusterIdentity;
 import io.tidemark.pipeline.postgres.PgControl;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +27,6 @@ import org.jspecify.annotations.Nullable;
 public record Origin(Path directory, SystemIdentifier system, WalSegmentSize segmentSize, int postgres) {
     /** The server rewrites its control file in place, so a read may find half of the new content. Then it is read again. */
     private static final int READS = 5;
-
-    /**
-     * How long after a change in the directory a promotion may still be running. It takes its time if there is much WAL to
-     * replay.
-     */
-    private static final Duration LATELY = Duration.ofMinutes(15);
-
-    /** The file system notes the time of a file and that of its directory one after the other. */
-    private static final Duration CLOCK_TICKS = Duration.ofMillis(100);
-
-    /** Files that PostgreSQL or an administrator puts into a data directory while it is in use. */
-    private static final String NAMES_THAT_COME = "{postmaster.*,current_logfiles,*.conf,*.signal,*.old}";
 
     /**
      * Finds the data directory and reads what identifies its cluster. PostgreSQL runs its commands in the data directory, so
@@ -110,34 +93,24 @@ public record Origin(Path directory, SystemIdentifier system, WalSegmentSize seg
         return FollowedTimeline.branchPoints(this, asked);
     }
 
+    /** Returns whether a path, which may be relative to the data directory, leads into {@code pg_wal}. */
+    boolean isInWal(Path file) {
+        return directory
+                .resolve(file)
+                .toAbsolutePath()
+                .normalize()
+                .startsWith(directory.resolve("pg_wal").toAbsolutePath().normalize());
+    }
+
     boolean isStandby() {
         return Files.exists(directory.resolve("standby.signal"));
     }
 
     /**
-     * Returns whether this standby is being promoted. What archive-get says now decides where its recovery ends. PostgreSQL
-     * removes the file {@code promote} as soon as it has seen it, and asks for more WAL after that. So it also counts if any
-     * file was removed lately. Source: PostgreSQL 17, {@code CheckForStandbyTrigger} (xlogrecovery.c).
+     * Returns whether a request for promotion waits for the server. False proves nothing: PostgreSQL removes the file as soon as it has seen it, and
+     * asks for more WAL after that. Source: PostgreSQL 17, {@code CheckForStandbyTrigger} (xlogrecovery.c).
      */
-    boolean isBeingPromoted(Instant now) {
-        return Files.exists(directory.resolve("promote")) || hasLost(now);
-    }
-
-    /**
-     * Returns whether the last change of the directory's entries was that a file was removed. Any other change would have left
-     * a file that is as new as the directory. Log files are not looked at, since the promotion itself writes to them.
-     */
-    private boolean hasLost(Instant now) {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, NAMES_THAT_COME)) {
-            Instant changed = Files.getLastModifiedTime(directory).toInstant();
-            Instant newest = Instant.EPOCH;
-            for (Path file : entries) {
-                Instant touched = ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
-                newest = touched.isAfter(newest) ? touched : newest;
-            }
-            return changed.isAfter(newest.plus(CLOCK_TICKS)) && changed.isAfter(now.minus(LATELY));
-        } catch (IOException | DirectoryIteratorException goneMeanwhile) {
-            return true;
-        }
+    boolean hasPromoteFile() {
+        return Files.exists(directory.resolve("promote"));
     }
 }

@@ -17,9 +17,12 @@ import io.tidemark.pipeline.wal.ReplayRules;
 import io.tidemark.pipeline.wal.SegmentRewriter;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -177,5 +180,15 @@ final class ReplayRewriting {
         KeyWanted() {
             super("a principal key is needed to rewrite a segment");
         }
+    }
+
+    /** Returns whether a restore has left any rules for rewriting in this data directory. Blocks. */
+    static boolean mayRewrite(Origin origin) {
+        return Stream.of(
+                        Path.of(TdeFiles.DIRECTORY, ReplayRewrite.FILE),
+                        Path.of(TdeFiles.DIRECTORY, RestoredKeyRules.FILE),
+                        Path.of(RestoredTablespaces.FILE))
+                .map(origin.directory()::resolve)
+                .anyMatch(Files::exists);
     }
 }

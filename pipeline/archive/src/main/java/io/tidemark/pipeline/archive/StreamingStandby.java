@@ -1,8 +1,8 @@
 package io.tidemark.pipeline.archive;
 
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.StandbyNotes;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
@@ -13,18 +13,19 @@ import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.StoreException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * One call of {@code archive-get --standby}: the only exception to "doubt is never absence". If the store does not answer, a standby that
- * was streaming a moment ago is told that the file is absent, even while it is promoted. So an outage of the store does not block a
+ * What {@code --standby} adds to one call of archive-get: the only exception to "doubt never ends a recovery". If the store does not answer, a
+ * standby that was streaming a moment ago is promoted without it. So an outage of the store does not block a
  * failover.
  *
  * <p>Each call may be a new process, so what must be remembered is in {@link TimeMarks}. Marks from before the server's start do not count.
@@ -36,23 +37,26 @@ final class StreamingStandby {
 
     private static final Duration PROBE = Duration.ofSeconds(5);
 
-    /** A promotion asks for several files, and must not wait for each. */
+    private static final Duration SHORT_PROBE = Duration.ofSeconds(1);
+
+    /** A promotion asks for several files, and must not wait long for each. For this time after an outage was seen, calls wait only briefly. */
     private static final Duration OUTAGE_COUNTS = Duration.ofSeconds(20);
 
     private static final Duration RECENTLY = Duration.ofMinutes(10);
 
-    private final Origin origin;
     private final FetchRequest request;
     private final TimeMarks marks;
     private final Scheduler files;
     private final EventLog events;
     private final String server;
     private final Instant started;
+    private final Set<String> probed = ConcurrentHashMap.newKeySet();
+    private boolean isLastStep;
 
     private StreamingStandby(
             Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events, Instant started)
             throws IOException {
-        this.origin = origin;
+
         this.request = request;
         this.marks = marks;
         this.files = files;
@@ -61,7 +65,7 @@ final class StreamingStandby {
         this.started = started;
     }
 
-    /** Begins a call, and notes whether the server has streamed until now. Empty if the server is not a running standby. Blocks. */
+    /** Begins a call, and notes whether the server has streamed until now. Empty if the server does not run. Blocks. */
     static Optional<StreamingStandby> begin(
             Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events) throws IOException {
         StreamingSigns signs = new StreamingSigns(origin.directory());
@@ -70,10 +74,15 @@ final class StreamingStandby {
             return Optional.empty();
         }
         StreamingStandby standby = new StreamingStandby(origin, request, marks, files, events, started.get());
-        if (!origin.isStandby()) {
-            return Optional.of(standby).filter(StreamingStandby::isLastStepOfPromotion);
+        if (PromotionVerdict.isLastStep(origin, request.file())) {
+            // The newest segment is the new timeline's, and no sign of a stream. The store gets one more full chance.
+            standby.isLastStep = true;
+            return Optional.of(standby);
         }
+        // The option may have been added since the last call.
+        Optional<Instant> answered = new StandbyNotes(origin.directory()).lastAnswer();
         if (standby.marked("asked")
+                .or(() -> answered)
                 .map(signs::isWrittenAfter)
                 .orElseGet(() -> signs.isBegunAfter(started.get(), request.file()))) {
             standby.mark("streamed");
@@ -81,16 +90,6 @@ final class StreamingStandby {
             marks.unmark(standby.subject("gap"));
         }
         return Optional.of(standby);
-    }
-
-    /**
-     * PostgreSQL removes {@code standby.signal} and then asks for the history of its old timeline, which it has in {@code pg_wal} too.
-     * Source: PostgreSQL 17, {@code StartupXLOG} (xlog.c).
-     */
-    private boolean isLastStepOfPromotion() {
-        return request.file() instanceof WalFileName.History
-                && Files.notExists(origin.directory().resolve("recovery.signal"))
-                && isYoung("asked", RECENTLY);
     }
 
     /** Ends the call. Blocks. */
@@ -107,41 +106,41 @@ final class StreamingStandby {
     /** Remembers an answer that shows WAL in the archive which this server does not have. Blocks. */
     void note(Answer.InDoubt doubt) {
         if (doubt.doubt() == Doubt.GAP
-                || (doubt.doubt() == Doubt.WRONG && request.file() instanceof WalFileName.Segment)) {
+                || ((doubt.doubt() == Doubt.WRONG || doubt.doubt() == Doubt.BEHIND)
+                        && request.file() instanceof WalFileName.Segment)) {
             mark("gap");
         }
     }
 
-    /** Returns the repository's answer, or {@link Doubt#STORE_AWAY} as soon as its store does not answer. A slow download is not ended. */
+    /** Returns the repository's answer, or {@link Doubt#OUTAGE} as soon as its store does not answer. A slow download is not ended. */
     Mono<Answer> watching(ConfiguredRepository repository, Mono<Answer> asking) {
         Mono<Answer> watch = Mono.delay(BETWEEN_PROBES, files)
-                .then(probe(repository))
+                .then(probe(repository, PROBE))
                 .repeat()
                 .next();
         // A failure that may pass can also be that of a key server, or of one object.
         Mono<Answer> asked =
                 asking.flatMap(answer -> answer instanceof Answer.InDoubt doubt && doubt.doubt() == Doubt.UNREACHABLE
-                        ? probe(repository).defaultIfEmpty(answer)
+                        ? probe(repository, PROBE).defaultIfEmpty(answer)
                         : Mono.just(answer));
+        Mono<Answer> watched = Mono.firstWithSignal(asked, watch);
         return Mono.defer(() -> isYoung(outage(repository), OUTAGE_COUNTS)
-                        ? Mono.just(away(
-                                repository,
-                                new StoreFailed(
-                                        "repository \"" + repository.name() + "\" did not answer a moment ago")))
-                        : Mono.firstWithSignal(asked, watch))
+                        ? probe(repository, isLastStep && probed.add(repository.name()) ? PROBE : SHORT_PROBE)
+                                .switchIfEmpty(watched)
+                        : watched)
                 .subscribeOn(files);
     }
 
     /** Reads the repository's marker. Empty if the store answers, even with a refusal. */
-    private Mono<Answer> probe(ConfiguredRepository repository) {
+    private Mono<Answer> probe(ConfiguredRepository repository, Duration limit) {
         return repository
                 .store()
-                .flatMap(store -> RepositoryAccess.marker(store).timeout(PROBE, files))
+                .flatMap(store -> RepositoryAccess.marker(store).timeout(limit, files))
                 .then(Mono.<Throwable>empty())
                 .onErrorResume(
                         TimeoutException.class,
                         late -> Mono.just(new StoreFailed(
-                                "repository \"" + repository.name() + "\" did not answer within " + PROBE.toSeconds()
+                                "repository \"" + repository.name() + "\" did not answer within " + limit.toSeconds()
                                         + " s",
                                 late)))
                 .onErrorResume(
@@ -151,38 +150,44 @@ final class StreamingStandby {
                                 : Mono.empty())
                 .publishOn(files)
                 .map(why -> {
-                    mark(outage(repository));
-                    events.report(event(ArchiveEvent.STORE_AWAY)
-                            .with("repository", repository.name())
-                            .with("why", SystemWords.of(why)));
-                    return away(repository, why);
+                    if (!isYoung(outage(repository), OUTAGE_COUNTS)) {
+                        mark(outage(repository));
+                        events.report(event(ArchiveEvent.STORE_AWAY)
+                                .with("repository", repository.name())
+                                .with("why", SystemWords.of(why)));
+                    }
+                    return new Answer.InDoubt(repository.name(), Doubt.OUTAGE, why);
                 });
     }
 
-    private static Answer away(ConfiguredRepository repository, Throwable why) {
-        return new Answer.InDoubt(repository.name(), Doubt.STORE_AWAY, why);
+    /** Remembers that a key was not available. Blocks. */
+    void noteLackOfKey() {
+        mark("key");
+    }
+
+    /** Returns whether that was a moment ago. Blocks. */
+    boolean lackedKeyLately() {
+        return isYoung("key", OUTAGE_COUNTS);
+    }
+
+    /** Returns whether a call since the last stream has seen WAL that this server lacks. Blocks. */
+    boolean isBehind() {
+        return marked("gap").isPresent();
+    }
+
+    /** Returns whether a promotion may go on despite this doubt about a file. Blocks. */
+    boolean excuses(FetchRequest doubted, Answer.InDoubt doubt) {
+        return doubt.doubt() == Doubt.OUTAGE && objection(doubted).isEmpty();
     }
 
     /** Returns why a promotion may not go on without the archive; empty if it may. Blocks. */
-    Optional<String> objection() {
-        if (!origin.isStandby()) {
-            return Optional.empty();
-        }
-        if (marked("gap").isPresent() || isPlannedByRestore()) {
+    Optional<String> objection(FetchRequest doubted) {
+        if (isBehind() || doubted.isPlanned()) {
             return Optional.of("the archive is known to have WAL that this server has not replayed");
         }
         return isYoung("streamed", RECENTLY)
                 ? Optional.empty()
                 : Optional.of("it has not streamed in the last " + RECENTLY.toMinutes() + " minutes");
-    }
-
-    private boolean isPlannedByRestore() {
-        WalSegmentName through = request.through();
-        return through != null
-                && request.file()
-                        .segment()
-                        .filter(asked -> asked.withTimeline(through.timeline()).compareTo(through) <= 0)
-                        .isPresent();
     }
 
     private Event event(EventKind kind) {

@@ -24,6 +24,7 @@ import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.keys.OutageMemory;
 import io.tidemark.pipeline.keys.RepositoryOutages;
 import io.tidemark.pipeline.stage.Compress;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.wal.WalFileName;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -154,6 +155,7 @@ public final class WalArchiver {
         return Mono.fromCallable(() -> offeredFile(file))
                 .subscribeOn(files)
                 .flatMap(offered -> archive(offered, turn, READINGS).thenReturn(offered.name()))
+                .onErrorResume(IntegrityFailed.class, this::explained)
                 .timeout(settings.deadline(), files)
                 .onErrorMap(
                         TimeoutException.class,
@@ -186,6 +188,14 @@ public final class WalArchiver {
                 .timeout(INDEX_PATIENCE, Mono.empty(), files);
     }
 
+    /** A segment that a fork of pg_tde has encrypted looks like a damaged one. */
+    private <T> Mono<T> explained(IntegrityFailed refused) {
+        return Mono.<T>error(() -> OpenPgTde.encryptsWal(origin.directory())
+                        ? new IntegrityFailed(refused.getMessage() + "; " + OpenPgTde.FOUND, OpenPgTde.HINT, refused)
+                        : refused)
+                .subscribeOn(files);
+    }
+
     private OfferedFile offeredFile(Path file) {
         if (repositories.stream().noneMatch(ConfiguredRepository::required)) {
             throw new UsageError(
@@ -203,7 +213,9 @@ public final class WalArchiver {
         return Mono.usingWhen(
                         keys(file),
                         keys -> rememberOutage(keys)
-                                .then(Mono.defer(() -> keysToStoreWith(file, keys)))
+                                .then(preparation.isUnfinished(file, keys))
+                                .filter(unfinished -> !unfinished)
+                                .flatMap(finished -> keysToStoreWith(file, keys))
                                 .subscribeOn(files)
                                 .flatMap(judged -> Mono.fromCallable(() -> prepare(file, judged, turn))
                                         .subscribeOn(files)

@@ -1,42 +1,28 @@
 package io.tidemark.pipeline.archive;
 
-import static io.tidemark.sinks.SideBySide.sideBySide;
-
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
-import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
-import io.tidemark.pipeline.event.Event;
-import io.tidemark.pipeline.event.EventKind;
 import io.tidemark.pipeline.event.EventLog;
-import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
-import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.TimeMarks;
-import io.tidemark.pipeline.postgres.pgwal.ProvidedWal;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
-import io.tidemark.sinks.StoreException;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * Fetches one file for PostgreSQL: {@code archive-get}. The way of a file:
  * <ol>
  * <li>For a segment of an old timeline that begins at or after the branch point, the answer is "absent". No repository is asked.
- * <li>The repositories are asked one after the other. None waits longer than {@link #HEAD_START} for one before it that does
+ * <li>{@link ArchiveQuestions} asks the repositories one after the other. None waits long for one before it that does
  * not answer.
  * <li>{@link RepositorySearch} looks for the file in one repository, under every name that it may have there.
  * <li>{@link Delivery} writes the file, while it arrives, to the place that PostgreSQL has named. A server with pg_tde gets it
@@ -47,28 +33,20 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>PostgreSQL ends its recovery when it hears that a file is absent. So the answer is {@link Answer.Absent} only if all
  * repositories have proved it; otherwise it is {@link Answer.InDoubt}. If later files are there, the repositories are asked
- * again for a while, since parallel pushes may finish in any order. For a standby they are asked again after every doubt: a
- * doubt would shut it down, and it would ask for ever anyway.
+ * again for a while, since parallel pushes may finish in any order. A standby gets its answers from {@link StandbyCall}.
  */
 public final class WalFetcher {
 
-    private static final Duration HEAD_START = Duration.ofSeconds(5);
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
-
-    private final List<ConfiguredRepository> repositories;
+    private final ArchiveQuestions questions;
     private final Origin origin;
     private final ServerKeys server;
     private final ArchiveGetSettings settings;
     private final Scheduler files;
-    private final EventLog events;
+
     private final Delivery delivery;
 
-    /** Whether somebody has asked this standby to become a primary. */
-    private volatile boolean promoted;
-
-    /** Null without {@code --standby}. */
-    private volatile @Nullable StreamingStandby standby;
+    private volatile Mono<Lsn> received = Mono.empty();
+    private volatile @Nullable TimeMarks marks;
 
     /**
      * @param repositories to ask, in this order; at least one
@@ -88,12 +66,13 @@ public final class WalFetcher {
         if (repositories.isEmpty()) {
             throw new IllegalArgumentException("nobody to ask");
         }
-        this.repositories = List.copyOf(repositories);
+        this.questions =
+                new ArchiveQuestions(List.copyOf(repositories), origin, server, settings.deadline(), files, events);
         this.origin = origin;
         this.server = server;
         this.settings = settings;
         this.files = files;
-        this.events = events;
+
         this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events);
     }
 
@@ -112,8 +91,17 @@ public final class WalFetcher {
             if (isLeftOut(request)) {
                 return Mono.just(new Answer.Absent());
             }
-            long until = now() + settings.patience().toMillis();
-            return askUntilSure(request, admission, FIRST_PAUSE, until);
+            long until = questions.nowMillis() + settings.patience().toMillis();
+            return standbyCall(request)
+                    .flatMap(call -> call.answer(
+                            settings.patience(),
+                            (found, limit) -> delivery.withPatience(limit).write(found, request, admission)))
+                    .switchIfEmpty(Mono.defer(() -> askUntilSure(request, admission, 0, until)))
+                    .onErrorMap(
+                            IOException.class,
+                            e -> new PostgresFailed(
+                                    "cannot keep notes about the standby in its data directory: " + SystemWords.of(e),
+                                    e));
         });
     }
 
@@ -122,10 +110,12 @@ public final class WalFetcher {
      * was not found for any reason; it may still exist, so it must be fetched again when PostgreSQL asks for it.
      */
     public Mono<HeldSegment> ahead(FetchRequest request) {
-        return inTurn(repository -> repository
+        return questions
+                .inTurn(repository -> repository
                         .use(opened -> Mono.using(
                                 HeldSegment.Receiver::new,
-                                memory -> search(opened, request, memory::receive)
+                                memory -> questions
+                                        .search(opened, request, memory::receive)
                                         .deliverIfFound()
                                         .then(memory.held()),
                                 HeldSegment.Receiver::close,
@@ -141,8 +131,10 @@ public final class WalFetcher {
         if (isLeftOut(request)) {
             return Mono.just(false);
         }
-        return inTurn(repository -> repository
-                        .use(opened -> search(opened, request, found -> delivery.writeAhead(found, request))
+        return questions
+                .inTurn(repository -> repository
+                        .use(opened -> questions
+                                .search(opened, request, found -> delivery.writeAhead(found, request))
                                 .deliverIfFound())
                         .onErrorResume(Exception.class, error -> Mono.empty()))
                 .any(answer -> answer instanceof Answer.Found);
@@ -161,11 +153,15 @@ public final class WalFetcher {
             held.close();
             return Mono.just(new Answer.Absent());
         }
-        return Mono.defer(() -> {
+        Mono<Answer> written = Mono.defer(() -> {
                     server.requireNoWrapper(request.destination());
-                    return delivery.write(held.found(), request, admission);
+                    return delivery.withPatience(origin.isStandby() ? StandbyCall.KEY_LIMIT : settings.deadline())
+                            .write(held.found(), request, admission);
                 })
-                .<Answer>thenReturn(new Answer.Found(held.found().repository()))
+                .thenReturn(new Answer.Found(held.found().repository()));
+        return standbyCall(request)
+                .flatMap(call -> written.flatMap(call::ended))
+                .switchIfEmpty(written)
                 .doFinally(signal -> held.close());
     }
 
@@ -181,233 +177,50 @@ public final class WalFetcher {
     }
 
     /**
-     * Makes this fetcher answer one call of {@code archive-get --standby}, which {@link #endCall} ends. Does nothing if the server is not a
-     * running standby. Blocks.
+     * Gives this fetcher what it needs if the server is a standby.
+     *
+     * @param received emits how much WAL the server has; empty if that is not known
+     * @param marks null without {@code --standby}
      */
-    public void serveStandby(FetchRequest request, TimeMarks marks) throws IOException {
-        standby = StreamingStandby.begin(origin, request, marks, files, events).orElse(null);
+    public WalFetcher forStandby(Mono<Lsn> received, @Nullable TimeMarks marks) {
+        this.received = received;
+        this.marks = marks;
+        return this;
     }
 
-    /** Remembers the answer for the standby's next call. Blocks. */
-    public void endCall(Answer answer) {
-        StreamingStandby streaming = standby;
-        if (streaming != null) {
-            streaming.end(answer);
-        }
+    /** Emits the call if the server is a standby, or is just ending its recovery. */
+    private Mono<StandbyCall> standbyCall(FetchRequest request) {
+        return Mono.fromCallable(() ->
+                        StandbyCall.begin(questions, request, received, marks).orElse(null))
+                .subscribeOn(files);
     }
 
     private boolean isLeftOut(FetchRequest request) {
         return request.branchPoints().leavesOut(request.file(), origin.segmentSize());
     }
 
-    private RepositorySearch search(
-            Repository repository, FetchRequest request, Function<FoundFile, Mono<Void>> target) {
-        return new RepositorySearch(repository, origin, server, request, target, files, events);
-    }
-
-    private Mono<Answer> askUntilSure(FetchRequest request, Admission admission, Duration pause, long until) {
-        lookForPromotion();
-        return askAll(request, admission)
-                .flatMap(answer ->
-                        standby == null ? Mono.just(answer) : Mono.just(answer).publishOn(files))
-                .flatMap(answer -> {
-                    if (!(answer instanceof Answer.InDoubt doubt)) {
-                        return Mono.just(answer);
-                    }
-                    StreamingStandby streaming = standby;
-                    if (streaming != null) {
-                        streaming.note(doubt);
-                    }
-                    if (!worthWaiting(doubt)) {
-                        return Mono.just(answer);
-                    }
-                    boolean isOver = now() >= until;
-                    if (pause.equals(FIRST_PAUSE)) {
-                        if (streaming != null && doubt.doubt() == Doubt.STORE_AWAY) {
-                            // The log must say why the promotion fails, even if the first question has used up the
-                            // patience.
-                            events.report(event(ArchiveEvent.PROMOTION_WAITS, request, doubt)
-                                    .with("because", streaming.objection().orElse("")));
-                        } else if (!isOver) {
-                            events.report(event(ArchiveEvent.RETRYING, request, doubt));
-                        }
-                    }
-                    if (isOver) {
-                        return Mono.just(answer);
-                    }
-                    Duration longer =
-                            pause.plus(pause).compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause) : LONGEST_PAUSE;
-                    return Mono.delay(pause, files)
-                            .then(Mono.defer(() -> askUntilSure(request, admission, longer, until)));
-                });
-    }
-
-    /**
-     * The traces of a promotion disappear with the next change in the data directory, so this is called before each round of
-     * questions.
-     */
-    private void lookForPromotion() {
-        promoted |= origin.isStandby() && origin.isBeingPromoted(Instant.ofEpochMilli(now()));
-    }
-
-    private boolean worthWaiting(Answer.InDoubt doubt) {
-        if (doubt.doubt() == Doubt.STORE_AWAY) {
-            lookForPromotion();
-            return promoted && !mayGoWithout(doubt);
-        }
-        return doubt.doubt() == Doubt.GAP || origin.isStandby();
-    }
-
-    private boolean mayGoWithout(Answer.InDoubt doubt) {
-        StreamingStandby streaming = standby;
-        return streaming != null
-                && doubt.doubt() == Doubt.STORE_AWAY
-                && streaming.objection().isEmpty();
-    }
-
-    private long now() {
-        return files.now(TimeUnit.MILLISECONDS);
-    }
-
-    /**
-     * Returns whether a standby may be told "absent" although this is in doubt. A standby only asks again later, while a doubt
-     * would shut it down. During a promotion it may not: then "absent" would end the recovery too early. {@link StreamingStandby} is the
-     * exception. Blocks for a moment.
-     */
-    public boolean mayTellStandbyAbsent(FetchRequest request, Answer.InDoubt doubt) {
-        lookForPromotion();
-        if (!origin.isStandby() || promoted) {
-            boolean goesOn = mayGoWithout(doubt);
-            if (goesOn) {
-                events.report(event(ArchiveEvent.PROMOTED_WITHOUT_ARCHIVE, request, doubt));
+    private Mono<Answer> askUntilSure(FetchRequest request, Admission admission, int round, long until) {
+        return askAll(request, admission).flatMap(answer -> {
+            if (!(answer instanceof Answer.InDoubt doubt)
+                    || doubt.doubt() != Doubt.GAP
+                    || questions.nowMillis() >= until) {
+                return Mono.just(answer);
             }
-            return goesOn;
-        }
-        events.report(event(ArchiveEvent.STANDBY_TOLD_ABSENT, request, doubt));
-        return true;
-    }
-
-    private static Event event(EventKind kind, FetchRequest request, Answer.InDoubt doubt) {
-        return Event.of(kind)
-                .with("file", request.file())
-                .with("repository", doubt.repository())
-                .with("why", SystemWords.of(doubt.why()));
+            if (round == 0) {
+                questions.events().report(ArchiveEvent.about(ArchiveEvent.RETRYING, request, doubt));
+            }
+            return Mono.delay(Pauses.after(round), files)
+                    .flatMap(paused -> askUntilSure(request, admission, round + 1, until));
+        });
     }
 
     private Mono<Answer> askAll(FetchRequest request, Admission admission) {
-        return Mono.defer(() -> {
-            UnfinishedSegment unfinished = new UnfinishedSegment(origin, server, settings.deadline(), files);
-            return inTurn(repository -> ask(repository, request, admission, unfinished))
-                    .takeUntil(answer -> answer instanceof Answer.Found)
-                    .collectList()
-                    .map(list -> combined(request, list))
-                    .flatMap(answer ->
-                            answer instanceof Answer.Absent && (unfinished.isOffered() || request.streamed() != null)
-                                    ? deliver(unfinished, request, admission).defaultIfEmpty(answer)
-                                    : Mono.just(answer));
-        });
-    }
-
-    /** A standby gets an unfinished segment only when it is promoted. Until then it gets the same WAL from its primary. */
-    private Mono<Answer> deliver(UnfinishedSegment unfinished, FetchRequest request, Admission admission) {
-        ConfiguredRepository first = repositories.get(0);
-        return Mono.defer(() -> {
-                    lookForPromotion();
-                    return origin.isStandby() && !promoted
-                            ? Mono.<Answer>empty()
-                            : unfinished.deliver(
-                                    request, first.name(), found -> delivery.write(found, request, admission));
-                })
-                .subscribeOn(files)
-                .onErrorResume(Exception.class, error -> Mono.just(doubt(first, error)));
-    }
-
-    /** Asks each repository when the one before it has answered, or has been silent for {@link #HEAD_START}. */
-    private <T> Flux<T> inTurn(Function<ConfiguredRepository, Mono<T>> asking) {
-        return Flux.defer(() -> {
-            List<Sinks.Empty<Void>> finished = new ArrayList<>();
-            return Flux.range(0, repositories.size())
-                    .transform(sideBySide(
-                            i -> {
-                                Sinks.Empty<Void> done = Sinks.empty();
-                                finished.add(done);
-                                Mono<T> asked = asking.apply(repositories.get(i))
-                                        .doFinally(signal -> {
-                                            var unused = done.tryEmitEmpty();
-                                        });
-                                return i == 0
-                                        ? asked
-                                        : turnOf(finished.get(i - 1), i).then(asked);
-                            },
-                            repositories.size()));
-        });
-    }
-
-    private Mono<Void> turnOf(Sinks.Empty<Void> before, int place) {
-        return Mono.firstWithSignal(
-                before.asMono(),
-                Mono.delay(Duration.ofNanos(HEAD_START.toNanos() * place), files)
-                        .then());
-    }
-
-    private Mono<Answer> ask(
-            ConfiguredRepository repository, FetchRequest request, Admission admission, UnfinishedSegment unfinished) {
-        Mono<Answer> asking = repository
-                .use(opened -> {
-                    RepositorySearch search =
-                            search(opened, request, found -> delivery.write(found, request, admission));
-                    return search.run()
-                            .doOnNext(answer ->
-                                    search.unfinished().ifPresent(cover -> unfinished.offer(repository, cover)));
-                })
-                .timeout(settings.deadline(), files)
-                // An Error is a fault of this process and says nothing about the file.
-                .onErrorResume(Exception.class, error -> Mono.just(doubt(repository, error)));
-        StreamingStandby streaming = standby;
-        return streaming == null ? asking : streaming.watching(repository, asking);
-    }
-
-    private static Answer doubt(ConfiguredRepository repository, Throwable error) {
-        if (error instanceof TimeoutException) {
-            return new Answer.InDoubt(
-                    repository.name(),
-                    Doubt.UNREACHABLE,
-                    new StoreFailed("repository \"" + repository.name() + "\" did not answer in time", error));
-        }
-        boolean passing = (error instanceof StoreException store && store.isTransient())
-                || (error instanceof TidemarkException ours && ours.isTransient());
-        return new Answer.InDoubt(repository.name(), passing ? Doubt.UNREACHABLE : Doubt.WRONG, error);
-    }
-
-    private Answer combined(FetchRequest request, List<Answer> answers) {
-        for (Answer answer : answers) {
-            if (answer instanceof Answer.Found) {
-                return answer;
-            }
-        }
-        List<Answer.InDoubt> doubts = answers.stream()
-                .filter(answer -> answer instanceof Answer.InDoubt)
-                .map(answer -> (Answer.InDoubt) answer)
-                .toList();
-        if (doubts.isEmpty()) {
-            return new Answer.Absent();
-        }
-        if (doubts.stream().allMatch(doubt -> doubt.doubt() == Doubt.GAP)
-                && ProvidedWal.has(origin.directory(), request.file())) {
-            return new Answer.Absent();
-        }
-        // A gap is reported first: the missing file may still arrive, so it is worth asking again.
-        Answer.InDoubt told = doubts.stream()
-                .filter(doubt -> doubt.doubt() == Doubt.GAP)
-                .findFirst()
-                // A store that is away is the answer only if no other repository has a doubt of another kind.
-                .or(() -> doubts.stream()
-                        .filter(doubt -> doubt.doubt() != Doubt.STORE_AWAY)
-                        .findFirst())
-                .orElse(doubts.get(0));
-        doubts.stream()
-                .filter(doubt -> doubt != told)
-                .forEach(doubt -> events.report(event(ArchiveEvent.IN_DOUBT, request, doubt)));
-        return told;
+        UnfinishedSegment unfinished = new UnfinishedSegment(questions, new OwnWal(questions, settings.deadline()));
+        Function<FoundFile, Mono<Void>> target = found -> delivery.write(found, request, admission);
+        return questions
+                .askAll(request, repository -> questions.ask(repository, request, target, unfinished))
+                .flatMap(answer -> answer instanceof Answer.Absent
+                        ? unfinished.deliver(request, target).defaultIfEmpty(answer)
+                        : Mono.just(answer));
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.PushSettings;
+import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
 import io.tidemark.pipeline.catalog.layout.CaptureName;
 import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.sealed.Facts;
@@ -121,6 +122,24 @@ final class WalPreparation {
                             history,
                             keys.ranges() == null ? found.get() : opened(found, segment, history, keys));
                 });
+    }
+
+    /**
+     * Emits whether this is a segment that archive-get gave to a standby before it was complete, and that still is not. The repositories have its pieces,
+     * and it is not stored. The zeros at its end were not encrypted, so they show this without a key.
+     */
+    Mono<Boolean> isUnfinished(OfferedFile file, SegmentKeys keys) {
+        return Mono.fromCallable(() -> file.name() instanceof WalFileName.Segment segment
+                        && new UnfinishedMarks(origin.directory()).has(segment.name())
+                        && OwnWal.lengthWithoutZeros(file.path()) < file.sizeBytes())
+                .subscribeOn(files)
+                .filter(endsWithZeros -> endsWithZeros)
+                .filterWhen(any -> keys.state() == WalState.AS_FOUND
+                        ? Mono.just(true)
+                        : fault(file, keys).hasElement())
+                .doOnNext(
+                        any -> events.report(Event.of(ArchiveEvent.NOT_FINISHED).with("file", file.name())))
+                .hasElement();
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.archive.request.PushSettings;
@@ -46,6 +47,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -110,9 +112,19 @@ public final class ArchiveBench implements AutoCloseable {
     }
 
     private ArchiveBench control(int timeline, DatabaseState state) throws IOException {
+        return control(file -> file.putInt(16, state.ordinal()).putInt(48, timeline));
+    }
+
+    /** Writes the end of a replay on timeline 1, as a promotion does. */
+    ArchiveBench replayedUpTo(Lsn end) throws IOException {
+        return followingTimeline(1)
+                .control(file -> file.putLong(136, end.value()).putInt(144, 1));
+    }
+
+    private ArchiveBench control(Consumer<ByteBuffer> change) throws IOException {
         Path file = data.resolve("global/pg_control");
         ByteBuffer control = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-        control.putInt(16, state.ordinal()).putInt(48, timeline);
+        change.accept(control);
         CRC32C crc = new CRC32C();
         crc.update(control.slice(0, 288));
         control.putInt(288, (int) crc.getValue());

@@ -15,7 +15,10 @@ import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.pipeline.wal.WalFixtures;
+import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.testing.Fault;
+import io.tidemark.sinks.testing.FaultyStore;
 import io.tidemark.sinks.testing.MemoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,13 +127,28 @@ final class StreamedFetchTest {
     }
 
     @Test
-    void standby_getsABeginningOnlyWhenItIsPromoted() throws IOException {
+    void standby_getsTheBeginning_andLaterReadsOnlyTheNewPieces() throws IOException {
+        stream(first, 0, 8192, HALF);
+        Files.createFile(bench.data.resolve("standby.signal"));
+        assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+
+        bench.offer(ArchiveBench.SEGMENT, bench.fetched());
+        assertThat(fetch()).isEqualTo(new Answer.Absent());
+
+        damage(0, 8192);
+        stream(first, HALF, HALF + 65_536);
+        assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+        assertThat(bench.fetched()).isEqualTo(beginning(HALF + 65_536));
+    }
+
+    @Test
+    void standby_getsTheBeginningOfOneRepository_whileAnotherIsAway() throws IOException {
+        bench.required("c", FaultyStore.of(second, Fault.any().fails(new AccessRefused("403", null))));
         stream(first, 0, HALF);
         Files.createFile(bench.data.resolve("standby.signal"));
 
-        assertThat(fetch()).isEqualTo(new Answer.Absent());
-        Files.createFile(bench.data.resolve("promote"));
         assertThat(fetch()).isEqualTo(new Answer.Found("a"));
+        assertThat(bench.fetched()).isEqualTo(beginning(HALF));
     }
 
     @Test

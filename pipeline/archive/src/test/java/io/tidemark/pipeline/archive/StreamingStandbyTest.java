@@ -7,9 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.request.FetchRequest;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.KeysFailed;
-import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.wal.WalFileName;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ForwardingStore;
@@ -23,9 +23,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -48,34 +45,9 @@ final class StreamingStandbyTest {
     private final Marks marks = new Marks();
     private ArchiveBench bench;
 
-    /** Marks that a test can make older. */
-    private static final class Marks implements TimeMarks {
-        private final Map<String, Instant> times = new ConcurrentHashMap<>();
-
-        @Override
-        public Optional<Instant> markedAt(String subject) {
-            return Optional.ofNullable(times.get(subject));
-        }
-
-        @Override
-        public boolean mark(String subject) {
-            times.put(subject, Instant.ofEpochMilli(System.currentTimeMillis()));
-            return true;
-        }
-
-        @Override
-        public void unmark(String subject) {
-            times.remove(subject);
-        }
-
-        void pass(Duration time) {
-            times.replaceAll((subject, then) -> then.minus(time));
-        }
-    }
-
     @BeforeEach
     void runAStandby(@TempDir Path directory) throws IOException {
-        bench = new ArchiveBench(directory.resolve("data"));
+        bench = new ArchiveBench(directory.resolve("data")).followingTimeline(1);
         ObjectStore failing = new ForwardingStore(store) {
             @Override
             public Flux<ByteBuf> get(ObjectName name) {
@@ -122,22 +94,33 @@ final class StreamingStandbyTest {
         Files.createFile(bench.data.resolve("promote"));
     }
 
+    /** Returns whether the server hears "absent" for a file, and whether a promotion could end after that. */
     private boolean isAbsent(String file) throws IOException {
         return isAbsent(file, null);
     }
 
     private boolean isAbsent(String file, @Nullable String through) throws IOException {
-        FetchRequest request = new FetchRequest(
-                WalFileName.parse(file).orElseThrow(),
-                Path.of("pg_wal/RECOVERYXLOG"),
-                through == null ? null : WalSegmentName.parse(through));
-        WalFetcher fetcher = bench.fetcher();
-        fetcher.serveStandby(request, marks);
-        Answer answer = await(fetcher.fetch(request));
-        fetcher.endCall(answer);
-        return answer instanceof Answer.InDoubt doubt
-                ? fetcher.mayTellStandbyAbsent(request, doubt)
-                : answer instanceof Answer.Absent;
+        Answer answer = ask(file, through);
+        Path signal = bench.data.resolve("standby.signal");
+        if (Files.exists(signal)) {
+            assertThat(answer).as("a doubt never stops a standby").isEqualTo(new Answer.Absent());
+        }
+        if (Files.exists(bench.data.resolve("promote"))) {
+            Files.delete(signal);
+            answer = ask("00000001.history", through);
+            assertThat(Files.exists(signal)).as("it is a standby again").isEqualTo(answer instanceof Answer.InDoubt);
+            Files.write(signal, new byte[0]);
+        }
+        return answer instanceof Answer.Absent;
+    }
+
+    private Answer ask(String file, @Nullable String through) {
+        return await(bench.fetcher()
+                .forStandby(Mono.empty(), marks)
+                .fetch(new FetchRequest(
+                        WalFileName.parse(file).orElseThrow(),
+                        Path.of("pg_wal/RECOVERYXLOG"),
+                        through == null ? null : WalSegmentName.parse(through))));
     }
 
     @Test
@@ -147,13 +130,45 @@ final class StreamingStandbyTest {
         promoteWithoutStore();
         openings.set(0);
 
-        assertThat(isAbsent("00000002.history")).isTrue();
+        assertThat(ask("00000002.history", null)).isEqualTo(new Answer.Absent());
         assertThat(isAbsent(SEGMENT)).isTrue();
-        Files.delete(bench.data.resolve("standby.signal"));
-        assertThat(isAbsent("00000001.history")).isTrue();
 
         assertThat(openings).hasValue(1);
-        assertThat(bench.told()).containsExactly("TM-ARC-051", "TM-ARC-052", "TM-ARC-052", "TM-ARC-052");
+        assertThat(bench.told()).containsExactly("TM-ARC-051", "TM-ARC-015", "TM-ARC-015", "TM-ARC-052", "TM-ARC-052");
+    }
+
+    @Test
+    void storeThatIsBack_isAskedAlthoughItsOutageIsRemembered() throws IOException {
+        stream();
+        storeFailure.set(new StoreUnavailable("no connection", null));
+        assertThat(isAbsent(SEGMENT)).isTrue();
+
+        storeFailure.set(null);
+        bench.plant(
+                store,
+                ObjectNames.segment(ArchiveBench.SYSTEM_ID, WalSegmentName.parse(SEGMENT)),
+                ArchiveBench.segment(SEGMENT, 1),
+                Facts.WAL);
+        assertThat(ask(SEGMENT, null)).isEqualTo(new Answer.Found("a"));
+    }
+
+    @Test
+    void repositoryKeyThatIsAway_stopsThePromotionOnlyIfTheNamesShowMoreWal() throws IOException {
+        store.plant(
+                ObjectNames.MARKER.value(),
+                bench.repository("a", store).marker().toJson());
+        stream();
+        Files.createFile(bench.data.resolve("promote"));
+        keyFailure.set(
+                new KeysFailed(KeysFailed.Reason.UNREACHABLE, "the key server does not answer", "start it", null));
+        assertThat(isAbsent("00000002.history")).isTrue();
+        assertThat(isAbsent(SEGMENT)).isTrue();
+
+        store.plant(
+                ObjectNames.segment(ArchiveBench.SYSTEM_ID, WalSegmentName.parse(SEGMENT))
+                        .value(),
+                new byte[1]);
+        assertThat(isAbsent(SEGMENT)).isFalse();
     }
 
     @Test
@@ -209,12 +224,10 @@ final class StreamingStandbyTest {
     }
 
     @Test
-    void keyServerThatIsAway_refusedCredentials_andDamage_stopThePromotion() throws IOException {
+    void wrongKey_refusedCredentials_andDamage_stopThePromotion() throws IOException {
         stream();
         Files.createFile(bench.data.resolve("promote"));
-
-        keyFailure.set(
-                new KeysFailed(KeysFailed.Reason.UNREACHABLE, "the key server does not answer", "start it", null));
+        keyFailure.set(new KeysFailed("no key decrypts the keyset"));
         assertThat(isAbsent(SEGMENT)).isFalse();
         keyFailure.set(null);
         storeFailure.set(new AccessRefused("403", null));

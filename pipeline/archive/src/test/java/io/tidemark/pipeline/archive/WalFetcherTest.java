@@ -31,7 +31,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -362,45 +361,6 @@ final class WalFetcherTest {
         assertThat(answer(bench.fetch(SEGMENT))).isInstanceOf(InDoubt.class);
         assertThat(bench.data.resolve("pg_wal/RECOVERYXLOG")).doesNotExist();
         assertNoTemporaryFiles();
-    }
-
-    @Test
-    void standby_isToldAbsentForDoubt_butNotWhileItIsBeingPromoted() throws IOException {
-        bench.required("a", FaultyStore.of(store, Fault.any().fails(new AccessRefused("403", null))));
-        WalFetcher fetcher = bench.fetcher();
-        InDoubt doubt = doubt(bench.fetch(SEGMENT));
-        FetchRequest request = new FetchRequest(WalFileName.parse(SEGMENT).orElseThrow(), Path.of("x"), null);
-
-        assertThat(fetcher.mayTellStandbyAbsent(request, doubt)).isFalse();
-        Files.createFile(bench.data.resolve("standby.signal"));
-        assertThat(fetcher.mayTellStandbyAbsent(request, doubt)).isTrue();
-        Files.createFile(bench.data.resolve("promote"));
-        assertThat(fetcher.mayTellStandbyAbsent(request, doubt)).isFalse();
-    }
-
-    /** PostgreSQL has already removed the file promote when it asks for the last time. */
-    @Test
-    void standbyThatHasSeenThePromoteFile_isNotToldAbsentForDoubt() throws IOException {
-        bench.required("a", FaultyStore.of(store, Fault.any().fails(new AccessRefused("403", null))));
-        InDoubt doubt = doubt(bench.fetch(SEGMENT));
-        FetchRequest request = new FetchRequest(WalFileName.parse(SEGMENT).orElseThrow(), Path.of("x"), null);
-        Path signal = Files.createFile(bench.data.resolve("standby.signal"));
-        Path log = Files.createFile(bench.data.resolve("logfile"));
-
-        FileTime removed = FileTime.from(Instant.now().plusMillis(200));
-        Files.setLastModifiedTime(bench.data, removed);
-        while (Files.getLastModifiedTime(log).compareTo(removed) < 0) {
-            Files.writeString(log, "received promote request");
-        }
-
-        WalFetcher patient = bench.fetcher();
-        assertThat(patient.mayTellStandbyAbsent(request, doubt)).isFalse();
-        Files.writeString(signal, "a file that came, or was changed, is no promotion");
-        Files.setLastModifiedTime(bench.data, FileTime.from(Instant.now()));
-        assertThat(bench.fetcher().mayTellStandbyAbsent(request, doubt)).isTrue();
-        assertThat(patient.mayTellStandbyAbsent(request, doubt))
-                .as("who has seen the promotion remembers it")
-                .isFalse();
     }
 
     @Test

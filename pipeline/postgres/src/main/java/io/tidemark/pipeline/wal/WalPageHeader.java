@@ -16,10 +16,10 @@ import java.nio.ByteOrder;
  * @param timeline unsigned
  * @param remainingBytes unsigned
  */
-record WalPageHeader(int magic, int flags, int timeline, Lsn address, int remainingBytes) {
-    static final int PAGE_BYTES = 8192;
+public record WalPageHeader(int magic, int flags, int timeline, Lsn address, int remainingBytes) {
+    public static final int PAGE_BYTES = 8192;
     static final int SHORT_BYTES = 24;
-    static final int LONG_BYTES = 40;
+    public static final int LONG_BYTES = 40;
 
     private static final int NEWEST_MAGIC = 0xD122;
 

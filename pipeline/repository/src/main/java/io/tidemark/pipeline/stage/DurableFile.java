@@ -134,7 +134,7 @@ public final class DurableFile {
     }
 
     /** Makes the name of a file durable. */
-    static void syncDirectoryOf(Path file) throws IOException {
+    public static void syncDirectoryOf(Path file) throws IOException {
         Path parent = file.toAbsolutePath().getParent();
         try (FileChannel directory = FileChannel.open(parent == null ? file : parent, StandardOpenOption.READ)) {
             directory.force(true);

@@ -18,11 +18,20 @@ public final class WrittenEnd {
 
     /** @param plaintext of the segment, given; read to its end */
     public static Mono<Lsn> of(WalSegmentName name, TimelineHistory history, Flux<ByteBuf> plaintext) {
+        return read(name, history, plaintext).map(WrittenEnd::of);
+    }
+
+    /** Emits the end of the last record that begins and ends in the segment; {@link Lsn#INVALID} if there is none. */
+    public static Mono<Lsn> ofRecords(WalSegmentName name, Flux<ByteBuf> plaintext) {
+        return read(name, TimelineHistory.assumed(name.timeline()), plaintext).map(WalEnd::recordsEnd);
+    }
+
+    private static Mono<WalEnd> read(WalSegmentName name, TimelineHistory history, Flux<ByteBuf> plaintext) {
         return Buffers.fold(
                         plaintext,
                         () -> new WalReader(name, history, records -> {}),
                         (reader, buffer) -> reader.feed(buffer.nioBuffer()))
-                .map(reader -> of(reader.finish()));
+                .map(WalReader::finish);
     }
 
     /**

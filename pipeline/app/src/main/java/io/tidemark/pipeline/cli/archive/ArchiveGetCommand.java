@@ -155,21 +155,13 @@ public final class ArchiveGetCommand implements Verb {
                 .subscribeOn(context.files())
                 .flatMap(origin -> {
                     WalOperations operations = new WalOperations(context, cluster);
-                    WalFetcher fetcher = operations.fetcher(origin, repositories);
-                    FetchRequest request = request(origin);
-                    Mono<Answer> fetched = Mono.defer(() -> fetching.fetch(origin, repositories, fetcher, request));
-                    Mono<Answer> answered = !standby
-                            ? fetched
-                            : Mono.fromCallable(() -> {
-                                        fetcher.serveStandby(request, operations.marks());
-                                        return fetched;
-                                    })
-                                    .flatMap(answer -> answer)
-                                    .publishOn(context.files())
-                                    .doOnNext(fetcher::endCall);
-                    return answered.flatMap(answer -> answer instanceof Answer.InDoubt doubt
-                            ? Mono.defer(() -> inDoubt(fetcher, request, doubt)).subscribeOn(context.files())
-                            : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
+                    WalFetcher fetcher = operations
+                            .fetcher(origin, repositories)
+                            .forStandby(operations.received(origin), standby ? operations.marks() : null);
+                    return fetching.fetch(origin, repositories, fetcher, request(origin))
+                            .flatMap(answer -> answer instanceof Answer.InDoubt doubt
+                                    ? Mono.error(doubt.why())
+                                    : Mono.just(answer instanceof Answer.Found ? ExitCode.DONE : ExitCode.ABSENT));
                 });
     }
 
@@ -212,10 +204,5 @@ public final class ArchiveGetCommand implements Verb {
         } catch (IllegalArgumentException e) {
             throw new UsageError("--streamed '" + text + "', expected an LSN such as 16/B374D848", e);
         }
-    }
-
-    /** Reports a doubt, unless a standby may be told "absent" instead. Blocks. */
-    private static Mono<ExitCode> inDoubt(WalFetcher fetcher, FetchRequest request, Answer.InDoubt doubt) {
-        return fetcher.mayTellStandbyAbsent(request, doubt) ? Mono.just(ExitCode.ABSENT) : Mono.error(doubt.why());
     }
 }

@@ -1,11 +1,13 @@
 package io.tidemark.pipeline.engine.operation;
 
+import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.ServerKeys;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.PushSettings;
+import io.tidemark.pipeline.archive.standby.ReceivedPosition;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProductVersion;
@@ -17,6 +19,7 @@ import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.stage.Compress;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
 public final class WalOperations {
@@ -69,6 +72,12 @@ public final class WalOperations {
                 context.files(),
                 context.random(),
                 events);
+    }
+
+    /** Emits how much WAL a standby has; empty if it cannot be asked. */
+    public Mono<Lsn> received(Origin origin) {
+        return Mono.defer(() -> ReceivedPosition.of(
+                origin.directory(), () -> context.connection(cluster), context::postgres, context.files()));
     }
 
     /** Returns what {@code archive-get --standby} remembers between its calls. */

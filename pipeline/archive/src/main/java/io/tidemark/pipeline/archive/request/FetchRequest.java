@@ -39,4 +39,18 @@ public record FetchRequest(
         return new FetchRequest(
                 new WalFileName.Segment(segment), otherDestination, through, branch, streamed, branchPoints);
     }
+
+    /** Returns the request of the same server for another file. */
+    public FetchRequest forFile(WalFileName other) {
+        return new FetchRequest(other, destination, through, branch, streamed, branchPoints);
+    }
+
+    /** Returns whether the restore has seen the whole segment in a repository, on this timeline or another one. */
+    public boolean isPlanned() {
+        WalSegmentName last = through;
+        return last != null
+                && file.segment()
+                        .filter(asked -> asked.withTimeline(last.timeline()).compareTo(last) <= 0)
+                        .isPresent();
+    }
 }

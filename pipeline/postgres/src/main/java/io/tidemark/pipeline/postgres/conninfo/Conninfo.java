@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,14 @@ public final class Conninfo {
 
     public List<HostAddress> hosts() {
         return HostAddress.of(get(Keyword.HOST, ""), get(Keyword.HOSTADDR, ""), get(Keyword.PORT, ""));
+    }
+
+    /** Returns the addresses that a connection string of libpq names itself. Unlike ours, it may have a password. */
+    public static List<HostAddress> hostsIn(String text) {
+        Map<Keyword, String> values = ConnectionText.parse(text);
+        return Stream.of(Keyword.HOST, Keyword.HOSTADDR, Keyword.PORT).anyMatch(values::containsKey)
+                ? new Conninfo(values, Path.of(""), "").hosts()
+                : List.of();
     }
 
     public String user() {

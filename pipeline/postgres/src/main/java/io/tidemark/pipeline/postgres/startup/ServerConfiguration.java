@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -21,6 +23,9 @@ import java.util.stream.Stream;
  * 127 counts as a letter. Sources: PostgreSQL 17, guc-file.l, and the answers of {@code postgres -C port} for such files.
  */
 public final class ServerConfiguration {
+    /** A setting in {@code postmaster.opts}, which has each argument in double quotes. */
+    private static final Pattern OPTION = Pattern.compile("\"(?:--|-c)?([a-z][a-z_.-]*)=([^\"]*)\"");
+
     private static final int MOST_BYTES = 1 << 20;
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
@@ -65,6 +70,21 @@ public final class ServerConfiguration {
         ServerConfiguration configuration = new ServerConfiguration();
         configuration.add(file.normalize());
         return configuration;
+    }
+
+    /** Returns the settings in the files with which a server was started last, and those of its command line, which win. Blocks. */
+    public static Map<String, String> ofLastStart(Path dataDirectory) throws IOException {
+        Path options = dataDirectory.resolve("postmaster.opts");
+        Map<String, String> given = new HashMap<>();
+        OPTION.matcher(Files.isReadable(options) ? Files.readString(options, StandardCharsets.ISO_8859_1) : "")
+                .results()
+                .forEach(option -> given.put(option.group(1).replace('-', '_'), option.group(2)));
+        Map<String, String> all = new HashMap<>();
+        for (String file : List.of(given.getOrDefault("config_file", "postgresql.conf"), "postgresql.auto.conf")) {
+            read(dataDirectory.resolve(file)).entries().forEach(entry -> all.put(entry.name(), entry.value()));
+        }
+        all.putAll(given);
+        return all;
     }
 
     public List<Entry> entries() {

@@ -273,7 +273,12 @@ public record StreamedSegments(SealedObjects objects, SystemIdentifier system) {
 
     /** Emits a whole segment, given: the covered WAL, and zeros behind it. */
     public Flux<ByteBuf> content(Cover cover) {
-        return from(cover, cover.segment().start(cover.size()))
+        return content(cover, cover.segment().start(cover.size()));
+    }
+
+    /** Does the same from a covered position on. */
+    public Flux<ByteBuf> content(Cover cover, Lsn start) {
+        return from(cover, start)
                 .concatWith(zeros(cover.segment().end(cover.size()).distanceFrom(cover.end())))
                 .map(Unpooled::wrappedBuffer);
     }
