@@ -90,6 +90,7 @@ nav:
       - platforms/sftp.md
       - platforms/proxies.md
       - platforms/patroni.md
+      - platforms/patroni-with-a-kms.md
       - platforms/kubernetes.md
       - platforms/ansible.md
   - Reference:
@@ -114,3 +115,4 @@ nav:
           - 6. Incremental backups: decisions/0006-incremental-backups.md
           - decisions/0007-java-start.md
           - decisions/0008-sftp.md
+          - decisions/0009-promotions.md

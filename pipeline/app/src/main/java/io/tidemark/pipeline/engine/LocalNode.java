@@ -18,9 +18,17 @@ final class LocalNode {
         }
         try {
             String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-            return NodeName.of(host, dataDirectory.toRealPath());
+            return NodeName.of(host, realPath(dataDirectory.toAbsolutePath()));
         } catch (IOException e) {
             throw new UsageError("the node's default name needs the data directory " + dataDirectory + ": " + e, e);
         }
+    }
+
+    /** The service may start before the directory of a new node exists. It then gets the name that the directory will have. */
+    private static Path realPath(Path path) throws IOException {
+        Path parent = path.getParent();
+        return parent != null && Files.notExists(path)
+                ? realPath(parent).resolve(path.getFileName())
+                : path.toRealPath();
     }
 }

@@ -1,13 +1,27 @@
 package io.tidemark.pipeline.cli.restore;
 
+import static io.tidemark.pipeline.control.Await.awaitDone;
+
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
+import io.tidemark.pipeline.cli.text.ErrorText;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.engine.console.Printable;
+import io.tidemark.pipeline.failure.KeysFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.failure.SystemWords;
+import io.tidemark.pipeline.restore.replace.OldDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Mono;
 
 /** The commands that Patroni runs. Each is a {@code restore} that takes Patroni's own arguments. */
 @Command(
@@ -47,7 +61,20 @@ public final class PatroniCommand {
         @Mixin
         KeyOptions keys = new KeyOptions();
 
-        RestoreCommand restore() {
+        /** Makes the parents of the data directory, as initdb and pg_basebackup do for Patroni's own methods. */
+        RestoreCommand restore(CommandContext context) {
+            Path parent =
+                    context.workingDirectory().resolve(directory).normalize().getParent();
+            try {
+                if (parent != null && !Files.isDirectory(parent)) {
+                    Files.createDirectories(parent);
+                }
+            } catch (IOException e) {
+                throw new RefusedForSafety(
+                        "cannot make the directory '" + parent + "': " + SystemWords.of(e),
+                        "make it, and give it to the server's user",
+                        e);
+            }
             RestoreCommand restore = new RestoreCommand();
             restore.asked.to = directory;
             restore.asked.tablespaces = tablespaces;
@@ -64,6 +91,11 @@ public final class PatroniCommand {
                     "For create_replica_methods: restores a standby, over the old data directory if Patroni has left one.",
             footer = "tidemark patroni replica --datadir=/srv/pg --connstring='host=db1 user=replicator'")
     static final class Replica implements Verb {
+        /** A server with pg_tde cannot start without its key server, so waiting for that costs nothing. */
+        private static final Duration WAIT_FOR_KEYS = Duration.ofDays(1);
+
+        private static final Duration BETWEEN_TRIES = Duration.ofSeconds(10);
+
         @Mixin
         Common common = new Common();
 
@@ -81,11 +113,30 @@ public final class PatroniCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            RestoreCommand restore = common.restore();
+            RestoreCommand restore = common.restore(context);
             restore.asked.standby.standby = true;
             restore.asked.delta = true;
             restore.leader = leader;
-            return restore.run(context);
+            Instant until = context.clock().instant().plus(WAIT_FOR_KEYS);
+            while (true) {
+                try {
+                    return restore.run(context);
+                } catch (KeysFailed away) {
+                    // If its method fails, Patroni deletes the directory, and with it the WAL that only an old leader
+                    // has.
+                    if (!away.isTransient()
+                            || !OldDirectory.hasKeysOfPgTde(
+                                    context.workingDirectory().resolve(common.directory))
+                            || context.clock().instant().isAfter(until)) {
+                        throw away;
+                    }
+                    context.console()
+                            .err()
+                            .println(
+                                    "tidemark: waiting for the key server: " + Printable.of(ErrorText.inOneLine(away)));
+                    awaitDone(Mono.delay(BETWEEN_TRIES, context.files()));
+                }
+            }
         }
     }
 
@@ -101,6 +152,9 @@ public final class PatroniCommand {
 
         @Mixin
         TargetOptions target = new TargetOptions();
+
+        @Mixin
+        KeyCreationOption creation = new KeyCreationOption();
 
         @Option(
                 names = "--wal-from",
@@ -118,10 +172,11 @@ public final class PatroniCommand {
 
         @Override
         public ExitCode run(CommandContext context) {
-            RestoreCommand restore = common.restore();
+            RestoreCommand restore = common.restore(context);
             restore.asked.target = target;
             restore.asked.sameCluster = true;
             restore.asked.oldCluster.walFrom = walFrom;
+            restore.creation = creation;
             restore.yes = true;
             restore.starting.start = true;
             restore.starting.briefly = true;

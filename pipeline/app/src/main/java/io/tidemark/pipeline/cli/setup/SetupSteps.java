@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.backup.BackupCommand;
 import io.tidemark.pipeline.cli.check.CheckCommand;
 import io.tidemark.pipeline.cli.check.ServiceProbe;
@@ -16,6 +17,7 @@ import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
+import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.reading.ConfigurationReader;
@@ -28,6 +30,7 @@ import io.tidemark.pipeline.extras.setup.ArchiveSettings;
 import io.tidemark.pipeline.extras.setup.ChangedConfiguration;
 import io.tidemark.pipeline.extras.setup.LocalServer;
 import io.tidemark.pipeline.extras.setup.NewInstallation;
+import io.tidemark.pipeline.extras.setup.PatroniSettings;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.UsageError;
 import io.tidemark.pipeline.host.ShellWord;
@@ -265,10 +268,9 @@ final class SetupSteps {
                             + changes.entrySet().stream()
                                     .map(change -> " -p " + ShellWord.of(change.getKey() + "=" + change.getValue()))
                                     .collect(Collectors.joining()));
-            line(
-                    "then",
-                    "copy " + Path.of(context.effective().file().name()).getParent()
-                            + " to the other nodes; docs/platforms/patroni.md has the rest");
+        }
+        if (server.isUnderPatroni()) {
+            printForPatroni();
         }
         if (!settings.isArchiving() || changes.containsKey("max_wal_senders")) {
             line(server.isUnderPatroni() ? "then" : "next", server.restartCommand());
@@ -282,8 +284,29 @@ final class SetupSteps {
         return ExitCode.DONE;
     }
 
+    private void printForPatroni() {
+        ExpectedCommand command = CheckCommand.archiveCommand(context, cluster);
+        line("Patroni", "patroni.yml needs these keys on every node; merge those that it lacks, and reload Patroni:");
+        PatroniSettings.lines(
+                        command.text(),
+                        cluster.receive().runner() == ReceiveRules.Runner.SERVICE
+                                ? cluster.receive().slot()
+                                : null,
+                        settings.hasPgTde() ? PatroniSettings.waldump(command.launcher()) : null)
+                .forEach(yaml -> out.println(Printable.of(yaml)));
+        line(
+                "then",
+                "copy " + Path.of(context.effective().file().name()).getParent()
+                        + " to the other nodes; docs/platforms/"
+                        + (settings.hasPgTde() ? "patroni-with-a-kms.md" : "patroni.md") + " has the rest");
+    }
+
     private ExitCode checkAndBackUp(Backup backup) {
         boolean hasBackup = backup == Backup.IF_NONE && hasBackup();
+        inSession(session -> {
+            ArchiveSettings.wakeArchiver(session);
+            return session;
+        });
         // The service is started after setup, and the first backup comes next.
         ExitCode checked = new CheckCommand()
                 .runBriefly(
