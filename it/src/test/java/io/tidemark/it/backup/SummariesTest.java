@@ -33,7 +33,7 @@ final class SummariesTest {
     void copies_haveTheRowsOfTheirOrigin_whateverHasHappenedToItsFiles() throws Exception {
         try (Cluster cluster = Cluster.of(environment)) {
             cluster.initRepositories();
-            PostgresServer server = cluster.newServer(Map.of("summarize_wal", "on", "fsync", "off"));
+            PostgresServer server = cluster.newServer(Map.of("summarize_wal", "on"));
             server.start();
             fill(cluster, server);
             backup(cluster, server);

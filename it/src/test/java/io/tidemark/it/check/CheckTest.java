@@ -57,7 +57,7 @@ final class CheckTest {
     @BeforeAll
     void load() throws Exception {
         cluster.initRepositories();
-        server = cluster.newServer(Map.of("archive_timeout", "60"), "--wal-segsize=1");
+        server = cluster.newServer(Map.of("archive_timeout", "60", "fsync", "on"), "--wal-segsize=1");
         server.start();
         try (Connection session = server.connect()) {
             for (String statement : ROLE) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.opentest4j.TestAbortedException;
 
-/** Programs from npm and from Go modules. Each is taken from the PATH, or installed into {@code it/target}. */
+/** Programs from npm and from Go modules. Each is taken from the PATH, or installed into a {@link KeptDirectory}. */
 public final class BuiltProgram {
     private BuiltProgram() {}
 
@@ -18,12 +18,13 @@ public final class BuiltProgram {
     public static Optional<Path> ofNpm(String name, String packaged) {
         return installed(
                 name,
+                packaged,
                 "node_modules/.bin/" + name,
-                aside -> List.of(
+                place -> List.of(
                         "npm",
                         "install",
                         "--prefix",
-                        aside.toString(),
+                        place.toString(),
                         "--no-audit",
                         "--no-fund",
                         "--ignore-scripts",
@@ -39,19 +40,21 @@ public final class BuiltProgram {
     public static Optional<Path> ofGo(String name, String module) {
         return installed(
                 name,
+                module,
                 name,
-                aside -> Integer.getInteger("tidemark.effort", 1) <= 1
+                place -> Integer.getInteger("tidemark.effort", 1) <= 1
                         ? List.of()
-                        : List.of("env", "GOBIN=" + aside, "CGO_ENABLED=0", "go", "install", module));
+                        : List.of("env", "GOBIN=" + place, "CGO_ENABLED=0", "go", "install", module));
     }
 
-    private static Optional<Path> installed(String name, String file, Function<Path, List<String>> command) {
-        KeptDirectory directory = new KeptDirectory(name);
+    private static Optional<Path> installed(
+            String name, String packaged, String file, Function<Path, List<String>> command) {
+        KeptDirectory directory = new KeptDirectory(packaged);
         try {
             return CondaProgram.onPath(name)
                     .or(() -> Optional.of(directory
-                            .made(home -> Files.isExecutable(home.resolve(file)), aside -> {
-                                List<String> words = command.apply(aside);
+                            .made(home -> Files.isExecutable(home.resolve(file)), place -> {
+                                List<String> words = command.apply(place);
                                 if (words.isEmpty() || !directory.runs(words.toArray(String[]::new))) {
                                     throw new TestAbortedException(directory.lastLog());
                                 }

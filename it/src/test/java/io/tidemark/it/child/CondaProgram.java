@@ -34,9 +34,9 @@ public final class CondaProgram {
      */
     public Path file() {
         return onPath(name).orElseGet(() -> {
-            KeptDirectory directory = new KeptDirectory(name);
+            KeptDirectory directory = new KeptDirectory(packaged);
             return directory
-                    .made(home -> Files.isExecutable(home.resolve(name)), aside -> fetch(directory, aside))
+                    .made(home -> Files.isExecutable(home.resolve(name)), place -> fetch(directory, place))
                     .resolve(name);
         });
     }
@@ -50,8 +50,8 @@ public final class CondaProgram {
     }
 
     /** Keeps only the program. The environment, with all dependencies and downloads, takes several times as much space. */
-    private void fetch(KeptDirectory directory, Path aside) {
-        Path environment = aside.resolve("environment");
+    private void fetch(KeptDirectory directory, Path place) {
+        Path environment = place.resolve("environment");
         Path program = environment.resolve("bin").resolve(name);
         if (!CondaEnvironment.make(directory, environment, environment.resolve("packages"), packaged)
                 || !Files.isExecutable(program)) {
@@ -59,7 +59,7 @@ public final class CondaProgram {
             throw new TestAbortedException("needs " + name + ", or micromamba, which fetches " + packaged);
         }
         try {
-            Files.move(program, aside.resolve(name));
+            Files.move(program, place.resolve(name));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

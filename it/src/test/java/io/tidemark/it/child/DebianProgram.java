@@ -1,12 +1,13 @@
 package io.tidemark.it.child;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A program that is taken from the path, or else unpacked from a package of Debian into {@code it/target}. The package is not installed, so
+ * A program that is taken from the path, or else unpacked from a package of Debian into a {@link KeptDirectory}. The package is not installed, so
  * this needs no root and starts no service.
  */
 public final class DebianProgram {
@@ -26,19 +27,28 @@ public final class DebianProgram {
     /** Returns the program. Skips the test if it cannot be had. */
     public Path file() {
         return CondaProgram.onPath(name).orElseGet(() -> {
-            KeptDirectory directory = new KeptDirectory(name);
+            KeptDirectory directory = new KeptDirectory(name + "-of-" + release());
             return directory
-                    .made(home -> Files.isExecutable(home.resolve(name)), aside -> fetch(directory, aside))
+                    .made(home -> Files.isExecutable(home.resolve(name)), place -> fetch(directory, place))
                     .resolve(name);
         });
     }
 
-    private void fetch(KeptDirectory directory, Path aside) {
+    private void fetch(KeptDirectory directory, Path place) {
         if (packages.stream()
-                .noneMatch(packaged -> directory.runs("sh", "-c", UNPACK, "sh", aside.toString(), packaged, name))) {
+                .noneMatch(packaged -> directory.runs("sh", "-c", UNPACK, "sh", place.toString(), packaged, name))) {
             System.out.println(directory.lastLog());
             throw new TestAbortedException(
                     "needs: " + name + ", or apt-get, which fetches " + String.join(" or ", packages));
+        }
+    }
+
+    /** The release of the system decides on the version of its packages. */
+    private static String release() {
+        try {
+            return Files.readString(Path.of("/etc/debian_version")).strip();
+        } catch (IOException notDebian) {
+            return "unknown";
         }
     }
 }

@@ -8,7 +8,6 @@ import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -16,47 +15,54 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A directory in {@code it/target} that is made when a test first needs it, and kept until the next {@code mvn clean}. If
- * several test processes need it at once, one makes it and the others wait.
+ * A directory for a fetched program, in a cache outside of the source tree, so that a new clone need not fetch it again. It is made when a
+ * test first needs it. If several test processes need it at once, one makes it and the others wait.
  */
 final class KeptDirectory {
-    private static final Path TARGET = Path.of(System.getProperty("tidemark.root"), "it/target");
-    private static final int MINUTES = 5;
+    /** Servers do not run as root, and cannot read root's home. {@code .ci/common.sh} chooses the same place. */
+    private static final Path CACHE = "root".equals(System.getProperty("user.name"))
+            ? Path.of("/var/cache/tidemark-tests")
+            : Path.of(System.getProperty("user.home"), ".cache/tidemark-tests");
+
+    private static final int MINUTES = 20;
 
     private final String name;
 
-    KeptDirectory(String name) {
-        this.name = name;
+    /** @param packages their names and versions; other versions get another directory */
+    KeptDirectory(String packages) {
+        this.name = packages.replaceAll("[^A-Za-z0-9.]+", "-");
     }
 
     /**
-     * Returns the directory, and makes it if necessary.
+     * Returns the directory, which all users can read, and makes it if necessary. It is made in its place, because environments of conda
+     * cannot be moved. A file in it tells it from one that a killed process has left.
      *
-     * @param whole tests whether an existing directory is complete
-     * @param maker fills an empty directory, which is then moved to its place; may throw an exception
+     * @param usable tests whether a complete directory still works
+     * @param maker fills an empty directory; may throw an exception
      */
-    Path made(Predicate<Path> whole, Consumer<Path> maker) {
-        Path home = TARGET.resolve(name);
-        try (FileChannel channel = FileChannel.open(
-                        TARGET.resolve(name + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                FileLock lock = channel.lock()) {
-            if (!whole.test(home)) {
-                make(home, maker);
+    Path made(Predicate<Path> usable, Consumer<Path> maker) {
+        Path home = CACHE.resolve(name);
+        Path complete = home.resolve(".complete");
+        // A file lock keeps out other processes only.
+        synchronized (KeptDirectory.class) {
+            try (FileChannel channel = FileChannel.open(
+                            Files.createDirectories(CACHE).resolve(name + ".lock"),
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.WRITE);
+                    FileLock lock = channel.lock()) {
+                if (Files.notExists(complete) || !usable.test(home)) {
+                    Files.deleteIfExists(complete);
+                    Files.deleteIfExists(log());
+                    ScratchDirectory.delete(home);
+                    maker.accept(Files.createDirectory(home));
+                    runs("chmod", "a+rx", CACHE.toString());
+                    runs("chmod", "-R", "a+rX", home.toString());
+                    Files.createFile(complete);
+                }
+                return home;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            return home;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void make(Path home, Consumer<Path> maker) throws IOException {
-        Path aside = Files.createTempDirectory(TARGET, name + "-");
-        try {
-            maker.accept(aside);
-            ScratchDirectory.delete(home);
-            Files.move(aside, home, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            ScratchDirectory.delete(aside);
         }
     }
 
@@ -95,6 +101,6 @@ final class KeptDirectory {
     }
 
     private Path log() {
-        return TARGET.resolve(name + ".log");
+        return CACHE.resolve(name + ".log");
     }
 }

@@ -13,7 +13,7 @@ import org.opentest4j.TestAbortedException;
  * are installed from conda-forge with {@code micromamba}, or taken from Debian's package.
  */
 public final class PostgresClients {
-    private static final String PACKAGE = "postgresql=17";
+    private static final int MAJOR = 17;
 
     private PostgresClients() {}
 
@@ -22,42 +22,32 @@ public final class PostgresClients {
      *
      * @throws TestAbortedException if they cannot be installed; the message says what is missing
      */
-    public static Path programs(ScratchDirectory scratch) {
-        Path home = scratch.root().resolve("postgresql");
-        if (Files.isExecutable(home.resolve("bin/psql"))) {
-            return home.resolve("bin");
+    public static Path programs() {
+        try {
+            return installation(MAJOR).resolve("bin");
+        } catch (TestAbortedException notFetched) {
+            return ofDebian().orElseThrow(() -> notFetched);
         }
-        if (fetched(scratch, home)) {
-            return home.resolve("bin");
-        }
-        return ofDebian()
-                .orElseThrow(() ->
-                        new TestAbortedException("needs psql and pg_dump, or micromamba, which fetches " + PACKAGE));
     }
 
     /**
-     * Installs all programs of a major version, with {@code pg_upgrade}, in a directory that must not be moved afterwards.
+     * Returns an installation with all programs of a major version, also {@code pg_upgrade}.
      *
      * @throws TestAbortedException if they cannot be installed
      */
-    public static void install(int major, Path home) {
-        KeptDirectory log = new KeptDirectory("postgresql");
-        if (!CondaEnvironment.make(log, home, home.resolveSibling("packages"), "postgresql=" + major)) {
-            System.out.println(log.lastLog());
-            ScratchDirectory.delete(home);
-            throw new TestAbortedException("needs micromamba, which fetches pg_upgrade with postgresql=" + major);
-        }
-    }
-
-    private static boolean fetched(ScratchDirectory scratch, Path home) {
-        KeptDirectory log = new KeptDirectory("postgresql");
-        Path packages = scratch.root().resolve("packages");
-        boolean fetched = CondaEnvironment.make(log, home, packages, PACKAGE);
-        ScratchDirectory.delete(packages);
-        if (!fetched) {
-            System.out.println(log.lastLog());
-        }
-        return fetched;
+    public static Path installation(int major) {
+        String packaged = "postgresql=" + major;
+        KeptDirectory directory = new KeptDirectory(packaged);
+        return directory
+                .made(home -> Files.isExecutable(home.resolve("environment/bin/psql")), home -> {
+                    if (!CondaEnvironment.make(
+                            directory, home.resolve("environment"), home.resolve("packages"), packaged)) {
+                        System.out.println(directory.lastLog());
+                        throw new TestAbortedException("needs micromamba, which fetches " + packaged);
+                    }
+                    ScratchDirectory.delete(home.resolve("packages"));
+                })
+                .resolve("environment");
     }
 
     private static Optional<Path> ofDebian() {

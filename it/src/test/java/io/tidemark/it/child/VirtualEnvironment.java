@@ -17,13 +17,13 @@ public final class VirtualEnvironment {
     private final List<String> packages;
 
     /**
-     * @param name name of the directory
+     * @param name what the reason of a skipped test calls it
      * @param module a module that can be imported if the environment is complete
      * @param packages packages as for pip
      */
     public VirtualEnvironment(String name, String module, String... packages) {
         this.name = name;
-        this.directory = new KeptDirectory(name);
+        this.directory = new KeptDirectory(String.join(" ", packages));
         this.module = module;
         this.packages = List.of(packages);
     }
@@ -46,18 +46,14 @@ public final class VirtualEnvironment {
         return Files.isExecutable(interpreter) && directory.runs(interpreter.toString(), "-c", "import " + module);
     }
 
-    /**
-     * Makes the environment in a temporary place, from which it is moved later. The scripts in {@code bin} contain the first
-     * path and stop working, but only the interpreter is used.
-     */
-    private void make(Path aside) {
+    private void make(Path place) {
         String python = python().orElseThrow(() -> new TestAbortedException("needs: python3 with venv and pip"));
         List<String> install = new ArrayList<>(
-                List.of(interpreterIn(aside).toString(), "-m", "pip", "install", "-q", "--disable-pip-version-check"));
+                List.of(interpreterIn(place).toString(), "-m", "pip", "install", "-q", "--disable-pip-version-check"));
         install.addAll(packages);
-        if (!directory.runs(python, "-m", "venv", aside.toString())
+        if (!directory.runs(python, "-m", "venv", place.toString())
                 || !directory.runs(install.toArray(String[]::new))
-                || !isWhole(aside)) {
+                || !isWhole(place)) {
             System.out.println(directory.lastLog());
             throw new TestAbortedException("needs: " + name + ", that is " + packages + " from PyPI");
         }

@@ -140,8 +140,13 @@ public final class Cluster implements AutoCloseable {
     /** Leaves it to the test to load pg_tde and to give it keys. A restore may rename the data directory. */
     public Cluster withKeysSetUpLater() {
         keysLater = true;
-        environment.scratch().account().give(directory);
+        giveDirectory();
         return this;
+    }
+
+    /** Lets a restore rename data directories, and keep WAL beside them. */
+    public void giveDirectory() {
+        environment.scratch().account().give(directory);
     }
 
     /** Adds the provider {@code other}, a key ring with the key {@link PgTde#OTHER_KEY}. */
@@ -184,7 +189,16 @@ public final class Cluster implements AutoCloseable {
      * is made.
      */
     public Cluster withOwnProcesses() {
-        programs = programs.with(environment.realJava());
+        return withVariables(environment.realJava());
+    }
+
+    /** Does the same, and leaves the choice of Java and of its options to the launcher. */
+    public Cluster withTheLaunchersOwnJava() {
+        return withVariables(Map.of("TIDEMARK_JAVA", "", "TIDEMARK_JAVA_OPTS", ""));
+    }
+
+    private Cluster withVariables(Map<String, String> variables) {
+        programs = programs.with(variables);
         product = product.with(programs);
         return this;
     }
@@ -198,7 +212,9 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
-        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
+        // The script of WarmJava starts a process for a daemon too, and gives it the optimizing compiler.
+        Map<String, String> java = verb.equals("daemon") ? environment.warmJava() : environment.realJava();
+        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : java))
                 .start(verb, arguments);
     }
 
@@ -206,9 +222,7 @@ public final class Cluster implements AutoCloseable {
     public Cluster withClock(TestClock clock) {
         clock.reset();
         hasTestClock = true;
-        programs = programs.with(clock.variables());
-        product = product.with(programs);
-        return this;
+        return withVariables(clock.variables());
     }
 
     public Path directory() {
@@ -435,12 +449,20 @@ public final class Cluster implements AutoCloseable {
         }
         environment.templates().initialize(server, postgres(major), directory.resolve("password"), options);
         Map<String, String> all = new LinkedHashMap<>(Map.of(
-                "archive_mode", "on",
-                "archive_command", product.archiveCommand(),
-                "track_commit_timestamp", "on",
-                "shared_buffers", "32MB",
-                "autovacuum", "off",
-                "log_min_messages", "info"));
+                "archive_mode",
+                "on",
+                "archive_command",
+                product.archiveCommand(),
+                "track_commit_timestamp",
+                "on",
+                "shared_buffers",
+                "32MB",
+                "autovacuum",
+                "off",
+                "fsync",
+                "off",
+                "log_min_messages",
+                "info"));
         all.putAll(settings);
         if (tde != null && !keysLater) {
             newDirectory("ring");

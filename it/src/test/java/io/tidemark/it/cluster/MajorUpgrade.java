@@ -1,5 +1,6 @@
 package io.tidemark.it.cluster;
 
+import io.tidemark.it.child.PostgresClients;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -130,10 +131,7 @@ public final class MajorUpgrade {
     }
 
     private Path programs(int major) {
-        return (cluster.isEncrypted()
-                        ? cluster.postgres(major)
-                        : cluster.environment().wholePostgres(major))
-                .resolve("bin");
+        return (cluster.isEncrypted() ? cluster.postgres(major) : PostgresClients.installation(major)).resolve("bin");
     }
 
     private long segmentMegabytes() throws IOException {

@@ -2,7 +2,6 @@ package io.tidemark.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.it.child.PostgresClients;
 import io.tidemark.pipeline.extras.demo.Product;
 import io.tidemark.pipeline.extras.scratch.PostgresArchive;
 import io.tidemark.pipeline.extras.scratch.Programs;
@@ -28,6 +27,9 @@ import java.util.stream.Stream;
  */
 final class SharedInstallation implements AutoCloseable {
     private static final Path ROOT = Path.of(System.getProperty("tidemark.root"));
+
+    /** Class data take minutes to make, which only a long run gets back. */
+    private static final boolean WITH_CLASS_DATA = Boolean.getBoolean("tidemark.class-data");
 
     private final Path lockFile;
     private final Path placeFile;
@@ -68,8 +70,10 @@ final class SharedInstallation implements AutoCloseable {
     /** Identifies the installation: other jars or another Java need another one. */
     private static String build() {
         try (Stream<Path> jars = Files.list(ROOT.resolve("pipeline/target/tidemark/lib"))) {
-            StringBuilder all = new StringBuilder(System.getProperty("java.home"));
-            for (Path jar : jars.sorted().toList()) {
+            StringBuilder all = new StringBuilder(Shipped.javaHome().toString());
+            for (Path jar : jars.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList()) {
                 all.append(jar).append(Files.getLastModifiedTime(jar)).append(Files.size(jar));
             }
             return Integer.toHexString(all.toString().hashCode());
@@ -79,11 +83,18 @@ final class SharedInstallation implements AutoCloseable {
     }
 
     private static Path made() throws IOException {
-        awaitTraining();
         ScratchDirectory scratch = ScratchDirectory.create("tidemark-it-shared-");
-        Programs programs = Programs.in(scratch, Clock.systemUTC());
-        makeClassData(Product.install(
-                built(), scratch, "tidemark", programs, scratch.root().resolve("tidemark.yaml")));
+        if (Shipped.installation().isEmpty()) {
+            Programs programs = Programs.in(scratch, Clock.systemUTC());
+            if (WITH_CLASS_DATA) {
+                awaitTraining();
+            }
+            Product installed = Product.install(
+                    built(), scratch, "tidemark", programs, scratch.root().resolve("tidemark.yaml"));
+            if (WITH_CLASS_DATA) {
+                makeClassData(installed);
+            }
+        }
         return scratch.root();
     }
 
@@ -106,7 +117,7 @@ final class SharedInstallation implements AutoCloseable {
     }
 
     /**
-     * Makes class-data archives for the Java that runs the tests. Without them, the scenarios take about half as long again.
+     * Makes class-data archives for the Java that runs the product. Without them, the scenarios take about half as long again.
      */
     static void makeClassData(Product installed) {
         Path script = installed.launcher().resolveSibling("tidemark-class-data");
@@ -116,10 +127,7 @@ final class SharedInstallation implements AutoCloseable {
             ProcessBuilder made = new ProcessBuilder(
                     script.toString(),
                     ROOT.resolve("it/src/test/resources/frozen").toString());
-            made.environment()
-                    .put(
-                            "TIDEMARK_JAVA",
-                            Path.of(System.getProperty("java.home"), "bin/java").toString());
+            made.environment().put("TIDEMARK_JAVA", Shipped.java().toString());
             Process process = made.redirectErrorStream(true).start();
             String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor()).as(said).isZero();
@@ -153,7 +161,8 @@ final class SharedInstallation implements AutoCloseable {
     }
 
     Installation tidemark() {
-        return new Installation(place.resolve("tidemark/bin/tidemark"), place.resolve("tidemark/lib"));
+        Path home = Shipped.installation().orElse(place.resolve("tidemark"));
+        return new Installation(home.resolve("bin/tidemark"), home.resolve("lib"));
     }
 
     /** Returns the programs of a major version, unpacked. */
@@ -165,17 +174,6 @@ final class SharedInstallation implements AutoCloseable {
                 Files.setPosixFilePermissions(unfinished, PosixFilePermissions.fromString("rwxr-xr-x"));
                 PostgresArchive.in(archive(major)).unpackInto(unfinished);
                 Files.move(unfinished, programs);
-            }
-            return programs;
-        });
-    }
-
-    /** Returns an installation of a major version that also has pg_upgrade and the programs that it calls. */
-    Path wholePostgres(int major) {
-        Path programs = place.resolve("whole-postgresql-" + major);
-        return exclusively(lockFile, () -> {
-            if (!Files.exists(programs)) {
-                PostgresClients.install(major, programs);
             }
             return programs;
         });

@@ -35,7 +35,8 @@ public final class TestEnvironment {
     private int clusters;
 
     TestEnvironment() {
-        programs = Programs.in(scratch, Clock.systemUTC());
+        programs = Programs.in(scratch, Clock.systemUTC())
+                .with(Shipped.installation().isPresent() ? realJava() : Map.of());
         product =
                 Product.at(shared.tidemark(), scratch, programs, scratch.root().resolve("tidemark.yaml"));
         Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp, "scenarios-clean-up"));
@@ -60,9 +61,7 @@ public final class TestEnvironment {
 
     /** Returns the variable with which the launcher starts Java for each command. */
     Map<String, String> realJava() {
-        return Map.of(
-                "TIDEMARK_JAVA",
-                Path.of(System.getProperty("java.home"), "bin/java").toString());
+        return Map.of("TIDEMARK_JAVA", Shipped.java().toString());
     }
 
     public synchronized TestClock clock() throws IOException {
@@ -91,11 +90,6 @@ public final class TestEnvironment {
     /** Returns the programs of a major version. */
     public Path postgres(int major) {
         return shared.postgres(major);
-    }
-
-    /** Returns an installation of a major version, up to {@link MajorUpgrade#NEWEST}, that also has pg_upgrade and the clients. */
-    public Path wholePostgres(int major) {
-        return shared.wholePostgres(major);
     }
 
     /** Returns a name for a cluster's directory that no other test of this process uses. */

@@ -37,6 +37,21 @@ public final class WalReceiver implements AutoCloseable {
         return new WalReceiver(cluster, cluster.start("receive", words.toArray(String[]::new)));
     }
 
+    /** Starts a receiver, and returns when the server's commits wait for it. */
+    public static WalReceiver startSynchronous(Cluster cluster, PostgresServer server) throws SQLException {
+        WalReceiver receiver = start(cluster, server, "--synchronous");
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "ALTER SYSTEM SET synchronous_standby_names = 'tidemark'");
+            Cluster.execute(session, "SELECT pg_reload_conf()");
+            awaitStored(session);
+            Cluster.await(
+                    session,
+                    "SELECT count(*) = 1 FROM pg_stat_replication WHERE sync_state = 'sync'",
+                    "commits wait for the receiver");
+        }
+        return receiver;
+    }
+
     /** Returns the setting with which a receiver connects to the servers that {@link #name} has named last. */
     public static String connection(Cluster cluster) {
         return "cluster.prod.receive.connection=service=prod servicefile="

@@ -24,7 +24,7 @@ final class WarmJava {
 
     /** Returns the value for {@code TIDEMARK_JAVA}. */
     static Path installIn(ScratchDirectory scratch) {
-        Path real = Path.of(System.getProperty("java.home"));
+        Path real = Shipped.javaHome();
         scratch.readable(HOME);
         scratch.given(HOME + "/idle");
         Path program = scratch.readable(HOME + "/bin").resolve("java");

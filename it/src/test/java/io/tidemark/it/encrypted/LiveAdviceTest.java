@@ -45,7 +45,12 @@ final class LiveAdviceTest {
                     .contains("[plain-wal]", "[keys-in-data-directory]")
                     .doesNotContain("[enforce-encryption]");
             assertThat(check(live, "--verbose").said())
-                    .contains("[enforce-encryption]", "[temporary-files]", "[rewind]", "swap");
+                    .contains(
+                            "[enforce-encryption]",
+                            "[temporary-files]",
+                            "[rewind]",
+                            "swap",
+                            "the version is pg_tde 2.");
             Programs.Outcome silent = check(live, "--set=cluster.prod.check.silence=plain-wal,keys-in-data-directory");
             assertThat(silent.said()).doesNotContain("ADVICE");
             assertThat(silent.exit()).as(silent.said()).isZero();

@@ -31,7 +31,7 @@ final class LiveCluster implements AutoCloseable {
     LiveCluster(TestEnvironment environment) throws SQLException {
         cluster = Cluster.encrypted(environment).withOtherPrincipalKey().withKeysSetUpLater();
         cluster.initRepositories();
-        server = cluster.newServer(Map.of("fsync", "off", "min_wal_size", "4MB"), "--wal-segsize=1");
+        server = cluster.newServer(Map.of("min_wal_size", "4MB"), "--wal-segsize=1");
         server.start();
         sql("CREATE EXTENSION amcheck");
     }

@@ -42,4 +42,20 @@ final class HistoryTest {
                 seed % 3 == 0 ? layout.withSummaries() : layout.beginningWith(14 + (int) (seed % 3)),
                 history -> history.drawSteps(STEPS));
     }
+
+    static LongStream seedsOfOverlaps() {
+        return AskedSeeds.or("1-" + Effort.scaled(2, 50));
+    }
+
+    /** The step takes as long as several others, so it has histories of its own. Every other one has a bucket, and with pg_tde a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfOverlaps")
+    void failoverDuringOverlappingOutages_losesNoCommit(long seed) throws Exception {
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        histories.run(
+                seed, seed % 2 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), history -> {
+                    Overlaps.run(history);
+                    history.drawSteps(2);
+                });
+    }
 }

@@ -100,6 +100,19 @@ record Layout(
                 true);
     }
 
+    /** Returns the same layout with a second repository in a bucket, and with a {@link #keyServer} if it has pg_tde. */
+    Layout withServers() {
+        return new Layout(
+                wal,
+                tablespace,
+                true,
+                hasSecondRepository() ? repositories : List.of("first", "second"),
+                true,
+                daemon,
+                processors,
+                encrypted);
+    }
+
     /** Where {@code pg_wal} is. */
     enum Wal {
         PLAIN,

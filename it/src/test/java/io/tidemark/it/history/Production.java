@@ -8,9 +8,9 @@ import io.tidemark.it.cluster.Mounts;
 import io.tidemark.it.cluster.PgTde;
 import io.tidemark.it.cluster.TestClock;
 import io.tidemark.it.cluster.TestEnvironment;
-import io.tidemark.it.kmip.KmsServer;
 import io.tidemark.it.kmip.PyKmip;
 import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.proxy.ChaosProxy;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
@@ -48,7 +48,8 @@ final class Production implements AutoCloseable {
     private final Layout layout;
     private final Cluster cluster;
     private final TestClock clock;
-    private final @Nullable KmsServer kms;
+    private final @Nullable PyKmip kms;
+    private final @Nullable ChaosProxy bucket;
     private final @Nullable OpenSsh ssh;
     private PostgresServer server;
     private @Nullable Path mounted;
@@ -68,8 +69,9 @@ final class Production implements AutoCloseable {
             cluster.withPgTde().withOtherPrincipalKey();
         }
         ssh = layout.sftp() ? cluster.overSftp("first") : null;
-        if (layout.bucket()) {
-            cluster.inBucket("second", buckets.s3proxy().http());
+        bucket = layout.bucket() ? new ChaosProxy(buckets.s3proxy().http().endpoint()) : null;
+        if (bucket != null) {
+            cluster.inBucket("second", buckets.s3proxy().http(), bucket.endpoint());
         }
         cluster.withKeys(
                 cluster.keys() + """
@@ -84,8 +86,6 @@ final class Production implements AutoCloseable {
                         "archive_command",
                         "test ! -e " + brokenArchiving() + " && "
                                 + cluster.product().archiveCommand(),
-                        "fsync",
-                        "off",
                         "wal_retrieve_retry_interval",
                         "100ms",
                         "min_wal_size",
@@ -217,6 +217,17 @@ final class Production implements AutoCloseable {
                         .forEach(ScratchDirectory::delete);
             }
         }
+    }
+
+    @Nullable
+    PyKmip kms() {
+        return kms;
+    }
+
+    /** The way to the bucket; null without one. */
+    @Nullable
+    ChaosProxy bucket() {
+        return bucket;
     }
 
     TestClock clock() {
@@ -360,6 +371,9 @@ final class Production implements AutoCloseable {
         outage(null);
         unmount();
         cluster.close();
+        if (bucket != null) {
+            bucket.close();
+        }
         if (ssh != null) {
             ssh.close();
         }

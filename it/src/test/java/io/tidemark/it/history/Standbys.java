@@ -54,7 +54,7 @@ final class Standbys {
         history.restart();
     }
 
-    private static PostgresServer started(History history) throws IOException, SQLException {
+    static PostgresServer started(History history) throws IOException, SQLException {
         // On one host, the standby cannot replay the creation of a tablespace: the directory is the primary's.
         Backups.online(history);
         history.archiveEverything();

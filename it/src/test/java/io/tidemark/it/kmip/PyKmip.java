@@ -51,6 +51,14 @@ public final class PyKmip extends KmsProcess {
         this.log = log;
     }
 
+    /** Does what the manual advises for a server that was started with the RSA certificate. */
+    public void restartWithEcCertificate() throws IOException {
+        kill();
+        Path settings = log.resolveSibling("server.conf");
+        Files.writeString(settings, Files.readString(settings).replaceAll("/server\\.(crt|key)", "/server-ec.$1"));
+        start();
+    }
+
     /** Returns how often the server was asked for an operation, such as {@code Get}. */
     public long requests(String operation) throws IOException {
         return Files.readAllLines(log).stream()

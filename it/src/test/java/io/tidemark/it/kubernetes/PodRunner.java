@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.tidemark.it.cluster.Shipped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class PodRunner {
             mkdir "$installation"
             cp -R "$root/deploy/bin" "$root/pipeline/target/tidemark/lib" "$installation"
             rm -f "$installation"/lib/*.jsa
-            "$4/bin/jlink" --output "$installation/runtime" --add-modules "$(grep -o 'java.base,[a-z.,]*' "$root/deploy/packages/stage")"
+            "$4/bin/jlink" --output "$installation/runtime" --add-modules "$(grep -o 'java.base,[a-z.,]*' "$root/deploy/packages/archive")"
         fi
         "$root/deploy/packages/image" "$installation" "$to/image"
         mkdir "$to/mount"
@@ -60,7 +61,7 @@ final class PodRunner {
         this.directory = directory;
         this.postgres = postgres;
         this.sources = sources;
-        // The property names an installation that deploy/packages/stage has made.
+
         Chart.run(List.of(
                         "sh",
                         "-ec",
@@ -68,7 +69,7 @@ final class PodRunner {
                         "sh",
                         Chart.ROOT.toString(),
                         directory.toString(),
-                        System.getProperty("tidemark.installation", ""),
+                        Shipped.installation().map(Path::toString).orElse(""),
                         System.getProperty("java.home")))
                 .succeeded();
     }

@@ -160,8 +160,10 @@ final class BuildScriptsTest {
                         == 0,
                 "needs: shellcheck");
 
-        shell("cd " + DEPLOY + " && shellcheck build/* && cd packages"
-                + " && shellcheck stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
+        shell(
+                "cd " + DEPLOY
+                        + " && shellcheck build/* bin/tidemark-waldump && (cd .. && shellcheck -x .ci/run .ci/pg_tde .ci/python .ci/manual .ci/common.sh) && cd packages"
+                        + " && shellcheck -x -a archive stage image needs manual finish versions rpm/build debian/p* src/test/sh/*");
     }
 
     private static List<Path> files(Path tree, String ending) throws IOException {

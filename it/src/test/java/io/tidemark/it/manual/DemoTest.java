@@ -2,6 +2,7 @@ package io.tidemark.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.it.cluster.Shipped;
 import io.tidemark.pipeline.extras.scratch.Account;
 import io.tidemark.pipeline.extras.scratch.Programs;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class DemoTest {
      * PostgreSQL refuses root.
      */
     private Programs programs() {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String java = Shipped.java().toString();
         return new Programs(
                 new Account(0, List.of()),
                 outputs,

@@ -9,7 +9,6 @@ import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.kmip.Cosmian;
 import io.tidemark.it.kmip.KmsProcess;
 import io.tidemark.it.kmip.PyKmip;
-import io.tidemark.it.manual.ManualPages.Code;
 import io.tidemark.it.s3.S3Server;
 import io.tidemark.it.s3.S3Servers;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -31,8 +30,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -42,7 +39,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
 final class KmsStoryTest {
     private static final String PAGE = "docs/start/pg_tde-with-a-kms.md";
-    private static final String CIPHERS = "--set keys.tde.kmip.ciphers.0=TLS_RSA_WITH_AES_128_CBC_SHA256";
     private static final Pattern SHEET_COMMAND = Pattern.compile("(?m)^  tidemark restore (.*\\\\\n)+.*");
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
@@ -78,8 +74,7 @@ final class KmsStoryTest {
     }
 
     @Test
-    @EnabledForJreRange(max = JRE.JAVA_23, disabledReason = "Java 24 and later have no TLS_RSA suites")
-    void onPyKmip_withAnRsaCertificate(S3Servers servers) throws Exception {
+    void onPyKmip_whichHasAnRsaCertificateAtFirst(S3Servers servers) throws Exception {
         Path place = environment.scratch().readable(environment.nextName());
         try (PyKmip kms = PyKmip.startedIn(
                 place, PyKmip.Setup.on(place.resolve("keys.sqlite")).showing("server.crt", "server.key"))) {
@@ -161,17 +156,17 @@ final class KmsStoryTest {
     }
 
     /** Returns the recovery sheet. */
-    private String setUp(KmsProcess kms) throws SQLException {
+    private String setUp(KmsProcess kms) throws SQLException, IOException {
         List<String> commands = commands("3. Set up");
         String sheet = must(commands.get(0));
         must(commands.get(1));
-        if (kms instanceof PyKmip) {
-            assertThat(ended(5, commands.get(2))).contains(CIPHERS);
-            must(commands.get(2) + " --yes " + CIPHERS);
-            assertThat(must("tidemark init")).contains(CIPHERS);
-        } else {
-            must(commands.get(2));
+        if (kms instanceof PyKmip pyKmip) {
+            assertThat(ended(5, commands.get(2)))
+                    .contains("give it an EC certificate")
+                    .doesNotContain("TLS_RSA");
+            pyKmip.restartWithEcCertificate();
         }
+        must(commands.get(2));
         try (Connection session = connect()) {
             ledger.create(session);
         }
@@ -207,8 +202,7 @@ final class KmsStoryTest {
     private void revokeFirstKey(KmsProcess kms) {
         String options = " --name prod-1 --config /dev/null"
                 + " --set keys.provider.kms.kmip.hosts.0=%s:%d --set keys.provider.kms.kmip.trust=%3$s/ca.crt --set keys.provider.kms.kmip.certificate=%3$s/renewed.crt --set keys.provider.kms.kmip.key=%3$s/renewed.key"
-                        .formatted(kms.host(), kms.port(), host)
-                + (kms instanceof PyKmip ? " " + CIPHERS.replace("keys.tde", "keys.provider.kms") : "");
+                        .formatted(kms.host(), kms.port(), host);
         // PyKMIP revokes only active keys.
         must("tidemark kmip activate" + options);
         must("tidemark kmip revoke --reason superseded --yes" + options);
@@ -323,25 +317,8 @@ final class KmsStoryTest {
         return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "scratch");
     }
 
-    /** Returns the commands of a section of the page, except those that need root. */
     private List<String> commands(String heading) {
-        List<String> commands = ManualPages.code(PAGE).stream()
-                .filter(code ->
-                        code.kind() == ManualPages.Kind.SHELL && code.place().startsWith(PAGE + ": " + heading))
-                .map(Code::text)
-                .filter(command -> !command.startsWith("sudo "))
-                .map(this::onThisHost)
-                .toList();
-        assertThat(commands).as(heading).isNotEmpty();
-        return commands;
-    }
-
-    private String onThisHost(String command) {
-        String changed = command;
-        for (Map.Entry<String, String> name : names.entrySet()) {
-            changed = changed.replace(name.getKey(), name.getValue());
-        }
-        return changed;
+        return ManualPages.commands(PAGE, heading, names);
     }
 
     private void follow(String heading) {

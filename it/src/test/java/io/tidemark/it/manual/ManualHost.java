@@ -63,7 +63,7 @@ final class ManualHost implements AutoCloseable {
         for (String directory : List.of("etc/postgresql", "var/lib/postgresql", "var/run/postgresql", "srv", "run")) {
             scratch.given(name + directory);
         }
-        Path postgres = PostgresClients.programs(environment.scratch());
+        Path postgres = PostgresClients.programs();
         Map<String, String> variables = Map.of(
                 "PATH", root.resolve("bin") + ":" + launcher.getParent() + ":" + postgres + ":/usr/bin:/bin",
                 "HOME", root.resolve("run").toString(),

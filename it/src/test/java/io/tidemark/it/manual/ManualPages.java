@@ -1,5 +1,7 @@
 package io.tidemark.it.manual;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds commands, settings and configurations in README.md and the pages in {@code docs}, in their order. */
-final class ManualPages {
+public final class ManualPages {
     private static final Path ROOT = Path.of(System.getProperty("tidemark.root"));
 
     /** Matches a fenced block, a heading, or a command within a sentence. Other code in sentences is only a name. */
@@ -79,6 +82,22 @@ final class ManualPages {
             }
         }
         return all;
+    }
+
+    /**
+     * Returns the commands of a section, except those that need root.
+     *
+     * @param names what this host has in place of the page's names
+     */
+    public static List<String> commands(String page, String heading, Map<String, String> names) {
+        List<String> commands = code(page).stream()
+                .filter(code -> code.kind() == Kind.SHELL && code.place().startsWith(page + ": " + heading))
+                .map(Code::text)
+                .filter(command -> !command.startsWith("sudo "))
+                .collect(Collectors.toCollection(ArrayList::new));
+        assertThat(commands).as(heading).isNotEmpty();
+        names.forEach((theirs, ours) -> commands.replaceAll(command -> command.replace(theirs, ours)));
+        return commands;
     }
 
     private static void addBlock(String language, String block, String place, List<Code> all) {

@@ -46,6 +46,8 @@ final class SetupTest {
         etc = cluster.newDirectory("etc");
         safe = cluster.directory().resolve("safe");
         server = cluster.newServer(Map.of(
+                "fsync",
+                "on",
                 "archive_mode",
                 "off",
                 "archive_command",

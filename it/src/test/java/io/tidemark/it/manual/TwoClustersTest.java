@@ -58,7 +58,7 @@ final class TwoClustersTest {
             this.name = name;
             this.cluster = cluster;
             this.ledger = new Ledger(seed);
-            this.server = cluster.newServer(Map.of("archive_command", ""), "--wal-segsize=1");
+            this.server = cluster.newServer(Map.of("fsync", "on", "archive_command", ""), "--wal-segsize=1");
         }
 
         void write() throws SQLException {

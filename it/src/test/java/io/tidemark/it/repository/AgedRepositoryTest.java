@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.inprocess.InProcessCommand;
@@ -114,7 +115,7 @@ final class AgedRepositoryTest implements Stores {
 
     private void continueAt(WalSegmentName segment) throws IOException {
         Path data = server.dataDirectory();
-        Path program = environment.wholePostgres(cluster.major()).resolve("bin/pg_resetwal");
+        Path program = PostgresClients.installation(cluster.major()).resolve("bin/pg_resetwal");
         Programs.Outcome reset = cluster.programs()
                 .run(
                         List.of(program.toString(), "-l", segment.toString(), data.toString()),

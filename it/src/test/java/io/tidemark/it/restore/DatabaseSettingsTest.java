@@ -71,9 +71,7 @@ final class DatabaseSettingsTest {
                         "--table=shop.parts",
                         "--allow-plaintext-file",
                         "--out=" + files.resolve(file),
-                        "--pg-dump="
-                                + PostgresClients.programs(environment.scratch())
-                                        .resolve("pg_dump"));
+                        "--pg-dump=" + PostgresClients.programs().resolve("pg_dump"));
             }
             assertThat(files.resolve("parts.csv")).hasContent("id,tags\n1,{a}\n2,{NULL}\n");
         }

@@ -116,7 +116,7 @@ final class ExtractTest {
     private void begin(TestEnvironment given, Cluster made) throws SQLException {
         environment = given;
         cluster = made;
-        clients = PostgresClients.programs(given.scratch());
+        clients = PostgresClients.programs();
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
         cluster.initRepositories();

@@ -34,13 +34,12 @@ final class UndoBench implements AutoCloseable {
     UndoBench(TestEnvironment environment, Cluster cluster, int segmentMegabytes) throws SQLException {
         this.environment = environment;
         this.cluster = cluster;
-        psql = PostgresClients.programs(environment.scratch()).resolve("psql");
+        psql = PostgresClients.programs().resolve("psql");
         pgDump = psql.resolveSibling("pg_dump");
         scratch = cluster.newDirectory("s");
         files = cluster.newDirectory("files");
         cluster.initRepositories();
-        server = cluster.newServer(
-                Map.of("fsync", "off", "max_prepared_transactions", "2"), "--wal-segsize=" + segmentMegabytes);
+        server = cluster.newServer(Map.of("max_prepared_transactions", "2"), "--wal-segsize=" + segmentMegabytes);
         server.start();
         cluster.backup(server);
     }

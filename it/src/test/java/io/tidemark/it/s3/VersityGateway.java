@@ -1,5 +1,6 @@
 package io.tidemark.it.s3;
 
+import io.tidemark.it.child.BuiltProgram;
 import io.tidemark.it.child.ChildServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.opentest4j.TestAbortedException;
 
@@ -70,33 +70,12 @@ public final class VersityGateway implements S3Server, AutoCloseable {
         if (!named.isEmpty()) {
             return Path.of(named);
         }
-        Path own = Path.of(System.getProperty("tidemark.root"), "it/target/go/bin/versitygw");
         Path home = Path.of(System.getProperty("user.home"), "go/bin/versitygw");
-        if (Files.isExecutable(own) || Files.isExecutable(home)) {
-            return Files.isExecutable(own) ? own : home;
-        }
-        if (Integer.getInteger("tidemark.effort", 1) <= 1) {
-            throw new TestAbortedException("needs versitygw: go install " + MODULE + ", or an effort above 1");
-        }
-        return install(own);
-    }
-
-    private static Path install(Path program) {
-        ProcessBuilder builder = new ProcessBuilder("go", "install", MODULE).inheritIO();
-        builder.environment().put("GOBIN", program.getParent().toString());
-        try {
-            Process go = builder.start();
-            if (!go.waitFor(20, TimeUnit.MINUTES) || go.exitValue() != 0) {
-                go.destroyForcibly();
-                throw new TestAbortedException("needs versitygw: go install " + MODULE + " did not succeed");
-            }
-            return program;
-        } catch (IOException e) {
-            throw new TestAbortedException("needs a Go toolchain", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return Files.isExecutable(home)
+                ? home
+                : BuiltProgram.ofGo("versitygw", MODULE)
+                        .orElseThrow(() -> new TestAbortedException(
+                                "needs versitygw: go install " + MODULE + ", or Go and an effort above 1"));
     }
 
     @Override

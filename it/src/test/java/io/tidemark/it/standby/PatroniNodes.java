@@ -7,16 +7,19 @@ import com.google.gson.JsonObject;
 import io.tidemark.it.child.ChildServer;
 import io.tidemark.it.child.CondaProgram;
 import io.tidemark.it.child.PostgresClients;
+import io.tidemark.it.child.Signals;
 import io.tidemark.it.child.VirtualEnvironment;
 import io.tidemark.it.cluster.Cluster;
-import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.postgres.RunningServer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -26,15 +29,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Real Patroni and etcd on this host, configured from the blocks of docs/platforms/patroni.md. */
+/** Real Patroni and etcd on this host, configured from the blocks of the manual. */
 final class PatroniNodes implements AutoCloseable {
+    static final String WITH_KMS = "docs/platforms/patroni-with-a-kms.md";
+
+    private static final Path ROOT = Path.of(System.getProperty("tidemark.root"));
     private static final VirtualEnvironment PATRONI =
             new VirtualEnvironment("patroni", "patroni.dcs.etcd3, psycopg2", "patroni[etcd3,psycopg2-binary]==4.1.5");
     private static final CondaProgram ETCD = new CondaProgram("etcd", "etcd=3.4.16");
@@ -46,26 +54,15 @@ final class PatroniNodes implements AutoCloseable {
     private final Path home;
     private final int etcdPort = ChildServer.freePort();
     private final ChildServer etcd;
-    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<String, Programs.Running> running = new HashMap<>();
+    private Function<String, Map<String, String>> variables = node -> Map.of();
 
-    PatroniNodes(TestEnvironment environment, Cluster cluster) throws IOException, InterruptedException {
+    PatroniNodes(Cluster cluster) throws IOException {
         this.cluster = cluster;
-        Path clients = PostgresClients.programs(environment.scratch());
-        Path installed = PATRONI.interpreter().getParent().getParent();
+        Path clients = PostgresClients.programs();
+        python = PATRONI.interpreter();
         Path etcdProgram = ETCD.file();
-        // The servers' user may not be able to read the source tree.
-        Path copy = cluster.directory().resolve("python");
-        assertThat(new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                "cp -a \"$0\" \"$1\" && chmod -R a+rX \"$1\"",
-                                installed.toString(),
-                                copy.toString())
-                        .start()
-                        .waitFor())
-                .isZero();
-        python = copy.resolve("bin/python3");
         home = cluster.newDirectory("nodes");
         programs = cluster.isEncrypted() ? withPgTde(clients) : clients;
         String url = "http://127.0.0.1:" + etcdPort;
@@ -99,6 +96,10 @@ final class PatroniNodes implements AutoCloseable {
             Files.createSymbolicLink(
                     bin.resolve(name), Files.exists(own.resolve(name)) ? own.resolve(name) : clients.resolve(name));
         }
+        Files.copy(
+                ROOT.resolve("deploy/bin/tidemark-waldump"),
+                bin.resolve("tidemark-waldump"),
+                StandardCopyOption.COPY_ATTRIBUTES);
         return bin;
     }
 
@@ -106,17 +107,40 @@ final class PatroniNodes implements AutoCloseable {
         return programs;
     }
 
+    /** Returns the data directory, whose parent does not exist on a new node. */
     Path data(String node) {
-        return home.resolve(node);
+        return home.resolve(node).resolve("main");
     }
 
-    private int port(String name) {
+    /** Gives each node's processes these variables, in place of the cluster's one configuration of Tidemark. */
+    void giveEach(Function<String, Map<String, String>> own) {
+        variables = own;
+    }
+
+    /** Returns the programs of a node's administrator. */
+    Programs on(String node) {
+        return cluster.programs()
+                .with(variables.apply(node))
+                .with(Map.of(
+                        "PGHOST",
+                        home.toString(),
+                        "PGPORT",
+                        Integer.toString(port(node)),
+                        "PATRONICTL_CONFIG_FILE",
+                        cluster.directory().resolve(node + ".yml").toString(),
+                        "PATH",
+                        cluster.product().launcher().getParent() + ":"
+                                + cluster.postgres(17).resolve("bin") + ":" + python.getParent() + ":/usr/bin:/bin"));
+    }
+
+    int port(String name) {
         return ports.computeIfAbsent(name, any -> ChildServer.freePort());
     }
 
-    private static String block(String name) throws IOException {
+    static String block(String name) throws IOException {
         Matcher block = Pattern.compile("(?ms)^( *)```yaml\n *# " + Pattern.quote(name) + "\n(.*?)^ *```")
-                .matcher(Files.readString(Path.of(System.getProperty("tidemark.root"), "docs/platforms/patroni.md")));
+                .matcher(Files.readString(ROOT.resolve("docs/platforms/patroni.md"))
+                        + Files.readString(ROOT.resolve(WITH_KMS)));
         assertThat(block.find()).as(name + " is in the manual").isTrue();
         return block.group(2).replaceAll("(?m)^" + block.group(1), "");
     }
@@ -126,13 +150,13 @@ final class PatroniNodes implements AutoCloseable {
         return block("patroni-recovery.yml").replaceFirst("time: .*", target + "\n    pg-bin: " + programs);
     }
 
-    /** Starts Patroni with the manual's configuration and these blocks over it. Only addresses, paths and pauses are changed. */
-    void start(String node, String... over) throws IOException {
+    /** Writes the manual's configuration and these blocks over it. Only addresses, paths and pauses are changed. */
+    private Path configure(String node, String... over) throws IOException {
         List<String> blocks = new ArrayList<>(
                 List.of(
                         block("patroni.yml"),
                         "bootstrap: {dcs: {ttl: 20, loop_wait: 1, retry_timeout: 8, postgresql: {parameters: {track_commit_timestamp: 'on', shared_buffers: 32MB}}}}"));
-        blocks.add("bootstrap:\n  dcs:\n" + block("patroni-receive.yml").indent(4));
+        blocks.add(block("patroni-receive.yml"));
         if (cluster.isEncrypted()) {
             blocks.add(block("patroni-pg_tde.yml"));
         }
@@ -150,8 +174,11 @@ final class PatroniNodes implements AutoCloseable {
                     .replace("change-me", "scratch")
                     .replace(
                             "/usr/bin/tidemark",
-                            cluster.product().launcher() + " --config "
-                                    + cluster.product().configuration());
+                            cluster.product().launcher()
+                                    + (variables.apply(node).isEmpty()
+                                            ? " --config " + cluster.product().configuration()
+                                            : ""))
+                    .replace("/usr/lib/tidemark/current/bin", programs.toString());
             merge(
                     all,
                     new Gson()
@@ -160,9 +187,22 @@ final class PatroniNodes implements AutoCloseable {
         }
         Path file = Files.writeString(cluster.directory().resolve(node + ".yml"), all.toString());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        return file;
+    }
+
+    /** Lets the running Patroni read a configuration with these blocks. */
+    void reload(String node, String... over) throws Exception {
+        configure(node, over);
+        Signals.send("HUP", running.get(node).process().pid());
+    }
+
+    /** Starts Patroni with the manual's configuration and these blocks over it. */
+    void start(String node, String... over) throws IOException {
+        Path file = configure(node, over);
         running.put(
                 node,
                 cluster.programs()
+                        .with(variables.apply(node))
                         .start(
                                 List.of(
                                         "sh",
@@ -215,15 +255,17 @@ final class PatroniNodes implements AutoCloseable {
 
     /** Waits until Patroni's API says that the node is {@code primary}, or a {@code replica}. */
     void awaitRole(String node, String role) {
-        await(node, node + " is " + role, () -> {
-            try (InputStream answer = URI.create("http://127.0.0.1:" + port(node + " api") + "/" + role)
-                    .toURL()
-                    .openStream()) {
-                return answer.read() >= 0;
-            } catch (IOException notYet) {
-                return false;
-            }
-        });
+        await(node, node + " is " + role, () -> hasRole(node, role));
+    }
+
+    boolean hasRole(String node, String role) {
+        try (InputStream answer = URI.create("http://127.0.0.1:" + port(node + " api") + "/" + role)
+                .toURL()
+                .openStream()) {
+            return answer.read() >= 0;
+        } catch (IOException notYet) {
+            return false;
+        }
     }
 
     void await(String node, String what, BooleanSupplier done) {
@@ -264,17 +306,14 @@ final class PatroniNodes implements AutoCloseable {
     /** Ends Patroni and its server as the loss of the host does. */
     void kill(String node) {
         running.remove(node).killNow();
-        cluster.programs()
-                .run(
-                        List.of(
-                                programs.resolve("pg_ctl").toString(),
-                                "stop",
-                                "-m",
-                                "immediate",
-                                "-D",
-                                data(node).toString()),
-                        home,
-                        LIMIT);
+        try {
+            if (RunningServer.on(data(node)).isPresent()) {
+                Cluster.kill(cluster.serverOn(
+                        cluster.directory().relativize(data(node)).toString()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -40,7 +40,7 @@ final class PatroniTest {
         S3Server minio = servers.minio();
         try (ChaosProxy proxy = new ChaosProxy(minio.endpoint());
                 Cluster made = new Cluster(environment, 17, List.of("far")).inBucket("far", minio, proxy.endpoint());
-                PatroniNodes started = new PatroniNodes(environment, made)) {
+                PatroniNodes started = new PatroniNodes(made)) {
             cluster = made;
             store = proxy;
             nodes = started;

@@ -59,10 +59,10 @@ final class PromotionTest {
         Files.move(repository, aside);
         try (Connection session = standby.connect()) {
             Cluster.text(session, "SELECT pg_promote(false)");
-            Path signal = standby.dataDirectory().resolve("standby.signal");
+
             Cluster.await(
                     standby,
-                    () -> !standby.isRunning() || Files.notExists(signal),
+                    () -> !standby.isRunning() || standby.lastLog().contains("archive recovery complete"),
                     "it stops, or is a standby no more");
         } finally {
             Files.move(aside, repository);

@@ -29,7 +29,7 @@ final class ReceiverBesideStandbyTest {
     ReceiverBesideStandbyTest(TestEnvironment environment) throws SQLException {
         cluster = Cluster.of(environment);
         cluster.initRepositories();
-        primary = cluster.newServer(Map.of("fsync", "off"));
+        primary = cluster.newServer(Map.of());
         primary.start();
         session = primary.connect();
         Cluster.execute(session, "CREATE TABLE t (id int); CREATE ROLE weak LOGIN REPLICATION PASSWORD 'weak'");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tidemark.it.child.PostgresClients;
 import io.tidemark.it.cluster.Cluster;
 import io.tidemark.it.cluster.Effort;
+import io.tidemark.it.cluster.Shipped;
 import io.tidemark.it.cluster.TestEnvironment;
 import io.tidemark.it.cluster.WalReceiver;
 import io.tidemark.pipeline.extras.scratch.PostgresServer;
@@ -47,7 +48,7 @@ final class SynchronousCostTest {
     @Test
     void pgbench_commitsWithEachSynchronousStandby() throws Exception {
         assumeTrue(Effort.atLeast(2), "needs -Dtidemark.effort=2: this is a benchmark");
-        Path clients = PostgresClients.programs(environment.scratch());
+        Path clients = PostgresClients.programs();
         cluster.initRepositories();
         PostgresServer server = cluster.newServer(Map.of("fsync", "on", "archive_command", "true"));
         server.start();
@@ -65,12 +66,7 @@ final class SynchronousCostTest {
         WalReceiver.name(cluster, server);
         cluster.product()
                 .with(cluster.programs()
-                        .with(Map.of(
-                                "TIDEMARK_JAVA",
-                                Path.of(System.getProperty("java.home"), "bin/java")
-                                        .toString(),
-                                "TIDEMARK_JAVA_OPTS",
-                                "")))
+                        .with(Map.of("TIDEMARK_JAVA", Shipped.java().toString(), "TIDEMARK_JAVA_OPTS", "")))
                 .start("receive", "--synchronous", "--set", WalReceiver.connection(cluster));
         try (Connection session = server.connect()) {
             // Round 0 warms Java up.

@@ -1,0 +1,287 @@
+package io.tidemark.it.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.Signals;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.cluster.WalReceiver;
+import io.tidemark.it.kmip.PyKmip;
+import io.tidemark.it.manual.ManualPages;
+import io.tidemark.it.s3.S3Server;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.pipeline.extras.scratch.Programs;
+import io.tidemark.pipeline.extras.scratch.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Follows docs/platforms/patroni-with-a-kms.md with three nodes, PyKMIP and MinIO. Every other failover happens while the KMS is away.
+ * {@code -Dtidemark.failovers=10} asks for more than two, and adds two without Tidemark's restore_command, to compare their times.
+ */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+final class PatroniWithKmsTest {
+    private static final List<String> NODES = List.of("db1", "db2", "db3");
+    private static final int FAILOVERS = Integer.getInteger("tidemark.failovers", 2);
+    private static final String REBUILT = "replica has been created using tidemark";
+
+    /** The servers' user is not called postgres here. */
+    private static final String TRUST =
+            "postgresql: {pg_hba: ['local all,replication all trust', 'host all,replication all samenet scram-sha-256']}";
+
+    private final Map<String, String> names = new LinkedHashMap<>();
+    private final Map<String, Programs.Running> services = new HashMap<>();
+    private Cluster cluster;
+    private PatroniNodes nodes;
+    private PyKmip kms;
+
+    @Test
+    void cluster_keepsEveryRow_throughFailovers_andTheLossOfAllNodesAndTheKms(
+            TestEnvironment environment, S3Servers servers) throws Exception {
+        try (Cluster made = Cluster.encrypted(environment);
+                PyKmip first = PyKmip.startedIn(environment.scratch().readable(environment.nextName()));
+                PatroniNodes started = new PatroniNodes(made)) {
+            cluster = made;
+            nodes = started;
+            kms = first;
+            try {
+                prepareHosts(servers.minio());
+                setUp();
+                WritingClient client = new WritingClient(nodes, NODES);
+                try (client) {
+                    failOvers(client);
+                }
+                try (PyKmip second = PyKmip.startedIn(environment.scratch().readable(environment.nextName()))) {
+                    loseEverything(client, second);
+                }
+            } catch (Exception | AssertionError failure) {
+                NODES.forEach(node -> System.out.println("the log of " + node + "\n" + nodes.log(node)));
+                throw failure;
+            } finally {
+                services.values().forEach(Programs.Running::killNow);
+            }
+        }
+    }
+
+    private void prepareHosts(S3Server minio) {
+        names.put("/etc/pg_tde", cluster.newDirectory("pki").toString());
+        cluster.newFile("pki/ca.crt", kms, "ca.crt");
+        cluster.newFile("pki/client.crt", kms, "client-alice.crt");
+        cluster.newFile("pki/client.key", kms, "client-alice.key");
+        names.put("'kms.example.com', 5696", "'" + kms.host() + "', " + kms.port());
+        names.put("pg-backups", minio.newBucket());
+        names.put("https://minio.example.com:9000", minio.endpoint().toString());
+        names.put("/run/safe", cluster.directory().resolve("safe").toString());
+        names.put(
+                "tidemark setup",
+                "AWS_ACCESS_KEY_ID=%s AWS_SECRET_ACCESS_KEY=%s tidemark setup"
+                        .formatted(minio.owner().accessKey(), minio.owner().secretKey()));
+        // All nodes share this host. And the outages must outlast the cache of keys.
+        names.put(
+                " --yes",
+                " --yes --data-directory " + nodes.data("db1") + " --set keys.memory=" + etc("db1")
+                        + "/state --set daemon.metrics=off --set daemon.start=never --set keys.cache.lifetime=5s");
+        NODES.forEach(cluster::newDirectory);
+        nodes.giveEach(node -> Map.of(
+                "TIDEMARK_CONFIG",
+                etc(node) + "/tidemark.yaml",
+                "TIDEMARK_KEYS__MEMORY",
+                etc(node) + "/state",
+                "PGUSER",
+                "postgres"));
+    }
+
+    private Path etc(String node) {
+        return cluster.directory().resolve(node);
+    }
+
+    private void setUp() throws IOException, SQLException {
+        nodes.start("db1", TRUST);
+        nodes.awaitRole("db1", "primary");
+        follow("2. Encrypt");
+        nodes.await(
+                "db1",
+                "a restart is pending",
+                () -> must("db1", "patronictl list").contains("Pending restart"));
+        assertThat(follow("3. Set up"))
+                .contains("archive-get --standby", "patroni replica", "tidemark-waldump", "slots: {'tidemark'");
+        must("db1", "psql -c 'CREATE TABLE written (id integer PRIMARY KEY)'");
+        startService("db1");
+        for (String node : List.of("db2", "db3")) {
+            must(
+                    node,
+                    "cp -p %s/*.* %s; sed -i 's/db1/%s/g; s/port=%d/port=%d/' $TIDEMARK_CONFIG"
+                            .formatted(etc("db1"), etc(node), node, nodes.port("db1"), nodes.port(node)));
+            start(node);
+        }
+        awaitHealth("db1");
+        follow("4. Add");
+    }
+
+    private void startService(String node) {
+        services.put(
+                node,
+                nodes.on(node)
+                        .start(
+                                List.of("sh", "-c", "exec tidemark daemon >>log/" + node + ".log 2>&1"),
+                                cluster.directory()));
+    }
+
+    private void start(String node) throws IOException {
+        startService(node);
+        nodes.start(node, TRUST);
+    }
+
+    private void lose(String node) {
+        services.remove(node).killNow();
+        nodes.kill(node);
+    }
+
+    /** Waits until both replicas and the receiver stream, and Patroni knows its synchronous replica. */
+    private void awaitHealth(String leader) throws SQLException {
+        try (Connection session = nodes.connect(leader)) {
+            String flushed = Cluster.text(session, "SELECT pg_current_wal_flush_lsn()");
+            Cluster.await(
+                    session,
+                    "SELECT count(*) = 2 FROM pg_stat_replication WHERE application_name LIKE 'db_' AND replay_lsn >= '"
+                            + flushed + "'",
+                    "both replicas stream");
+            WalReceiver.awaitStored(session);
+            assertThat(Cluster.text(
+                            session,
+                            "SELECT current_setting('pg_tde.wal_encrypt') = 'on' AND pg_tde_is_encrypted('written')"))
+                    .isEqualTo("t");
+        }
+        nodes.await(
+                leader, "a replica is synchronous", () -> NODES.stream().anyMatch(node -> nodes.hasRole(node, "sync")));
+        assertThat(services.values()).allMatch(service -> service.process().isAlive());
+    }
+
+    private void failOvers(WritingClient client) throws Exception {
+        nodes.await("db1", "the client writes", () -> client.leader().equals("db1"));
+        nodes.stop("db1");
+        nodes.await("db2", "another node leads", () -> !client.leader().equals("db1"));
+        nodes.start("db1", TRUST);
+        awaitHealth(client.leader());
+        assertThat(nodes.log("db1")).as("a leader that was stopped cleanly").doesNotContain(REBUILT);
+
+        for (int round = 0; round < (FAILOVERS > 2 ? FAILOVERS + 2 : FAILOVERS); round++) {
+            failOver(client, round);
+        }
+    }
+
+    private void failOver(WritingClient client, int round) throws Exception {
+        String old = client.leader();
+        List<String> others = NODES.stream().filter(node -> !node.equals(old)).toList();
+        boolean withoutKms = round % 2 == 1;
+        for (String node : round < FAILOVERS ? List.<String>of() : others) {
+            nodes.reload(node, TRUST, "postgresql: {recovery_conf: {restore_command: ''}}");
+            nodes.await(
+                    node,
+                    "it has no restore_command",
+                    () -> must(node, "psql -Atc 'SHOW restore_command'").isEmpty());
+        }
+        if (withoutKms) {
+            kms.kill();
+            must(old, "psql -c 'SELECT pg_sleep(6)' -c 'SELECT pg_switch_wal()' -c 'SELECT pg_sleep(1)'");
+        }
+        if (round < 2) {
+            checkpointAlone(old);
+        }
+        long lost = System.nanoTime();
+        lose(old);
+        nodes.await(others.get(0), "another node leads", () -> !client.leader().equals(old));
+        long millis = Duration.ofNanos(System.nanoTime() - lost).toMillis();
+        try (Connection session = nodes.connect(client.leader())) {
+            System.out.printf(
+                    "failover %d, %s the KMS, %s Tidemark: a new leader after %d ms, with all %d rows%n",
+                    round + 1,
+                    withoutKms ? "without" : "with",
+                    round < FAILOVERS ? "with" : "without",
+                    millis,
+                    client.requireAllIn(session));
+        }
+        for (String node : others) {
+            nodes.reload(node, TRUST);
+        }
+        int logged = nodes.log(old).length();
+        start(old);
+        if (withoutKms) {
+            nodes.await(old, "it fails to start", () -> nodes.log(old).indexOf("FATAL", logged) > 0);
+            kms.start();
+        }
+        awaitHealth(client.leader());
+        if (round < 2) {
+            assertThat(nodes.log(old).substring(logged)).contains(REBUILT, "only pages that differ are written");
+            assertThat(nodes.data(old).resolveSibling("main.wal")).isNotEmptyDirectory();
+        }
+    }
+
+    /** Lets the leader write a checkpoint that nobody else gets. */
+    private void checkpointAlone(String leader) throws Exception {
+        services.get(leader).killNow();
+        try (Connection session = nodes.connect(leader)) {
+            List<String> senders =
+                    Cluster.texts(session, "SELECT pid FROM pg_stat_replication WHERE application_name LIKE 'db_'");
+            for (String sender : senders) {
+                Signals.send("STOP", Long.parseLong(sender));
+            }
+            Cluster.execute(session, "CHECKPOINT");
+        }
+    }
+
+    private void loseEverything(WritingClient client, PyKmip second) throws IOException, SQLException {
+        try (Connection session = nodes.connect(client.leader())) {
+            WalReceiver.awaitStored(session);
+        }
+        NODES.forEach(this::lose);
+        kms.kill();
+        NODES.forEach(node -> ScratchDirectory.delete(nodes.data(node).getParent()));
+        nodes.control("prod\\nYes I am aware\\n" + client.leader() + "\\n", "remove", "prod");
+        String provider = PatroniNodes.block("tidemark.yaml")
+                .replaceFirst("(?s).*?provider:\n", "")
+                .replace("kms2.example.com:5696", second.host() + ":" + second.port())
+                .replace("/etc/pg_tde", names.get("/etc/pg_tde"));
+        Path file = etc("db1").resolve("tidemark.yaml");
+        Files.writeString(file, Files.readString(file).replace("\n  provider:\n", "\n  provider:\n" + provider));
+
+        startService("db1");
+        nodes.start("db1", TRUST, PatroniNodes.block("patroni-new-key.yml") + "    pg-bin: " + nodes.programs());
+        nodes.awaitRole("db1", "primary");
+        assertThat(nodes.log("db1").replaceAll("\\s+", " "))
+                .contains("before you start Patroni on the other nodes, take a backup");
+        follow("After the loss");
+        start("db2");
+        start("db3");
+        awaitHealth("db1");
+        try (Connection session = nodes.connect("db3")) {
+            client.requireAllIn(session);
+        }
+        assertThat(must("db1", "patronictl show-config")).contains("slots:");
+    }
+
+    private String follow(String heading) {
+        return ManualPages.commands(PatroniNodes.WITH_KMS, heading, names).stream()
+                .map(command -> must("db1", command))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private String must(String node, String command) {
+        Programs.Outcome outcome =
+                nodes.on(node).run(List.of("sh", "-ec", command), cluster.directory(), Duration.ofMinutes(5));
+        System.out.println(node + "$ " + command + "\n" + outcome.said());
+        assertThat(outcome.exit()).as("%s%n%s", command, outcome.said()).isZero();
+        return outcome.said();
+    }
+}

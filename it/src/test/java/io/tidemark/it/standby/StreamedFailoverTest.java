@@ -1,0 +1,199 @@
+package io.tidemark.it.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.it.child.Signals;
+import io.tidemark.it.cluster.Cluster;
+import io.tidemark.it.cluster.Ledger;
+import io.tidemark.it.cluster.Standby;
+import io.tidemark.it.cluster.TestEnvironment;
+import io.tidemark.it.cluster.WalReceiver;
+import io.tidemark.it.s3.S3Servers;
+import io.tidemark.it.s3.proxy.ChaosProxy;
+import io.tidemark.pipeline.extras.scratch.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Failovers in which only the synchronous receiver has the last commits. */
+@ExtendWith({TestEnvironment.Provided.class, S3Servers.Provided.class})
+final class StreamedFailoverTest {
+    private final Cluster cluster;
+    private final Ledger ledger = new Ledger(70_001);
+    private PostgresServer primary;
+
+    StreamedFailoverTest(TestEnvironment environment) {
+        cluster = Cluster.of(environment);
+    }
+
+    @AfterEach
+    void cleanUp() {
+        cluster.close();
+    }
+
+    @Test
+    void standbyThatWasCutOff_streamsAndArchivesAgain_andIsPromotedWithAllCommits() throws Exception {
+        begin();
+        Standby standby = Standby.of(cluster, primary, "standby", "");
+        standby.set("archive_mode", "always");
+        standby.server().stop();
+        standby.server().start();
+        standby.cutOff();
+        write();
+        standby.follow(primary);
+        standby.await(
+                "SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'", "its archiver goes on");
+        try (Connection session = primary.connect()) {
+            Cluster.archiveEverything(session);
+        }
+        write();
+        standby.follow(primary);
+
+        standby.cutOff();
+        standby.awaitSleep();
+        write();
+        primary.stopAtOnce();
+
+        assertThat(standby.promoted()).isEqualTo(ledger.last().state());
+
+        requireArchiving(standby);
+        assertThat(cluster.directory().resolve("log/standby.log"))
+                .content()
+                .contains("TM-ARC-055")
+                .doesNotContain("archive command failed");
+    }
+
+    @Test
+    void standbyWhoseStreamHangs_isPromotedWithAllCommits_whenTheStoreReturnsInTime() throws Exception {
+        begin();
+        Standby standby = Standby.of(cluster, primary, "standby", "--set archive-get.patience=2m");
+        long sender;
+        try (Connection session = primary.connect()) {
+            sender = Long.parseLong(
+                    Cluster.text(session, "SELECT pid FROM pg_stat_replication WHERE application_name <> 'tidemark'"));
+        }
+        Signals.send("STOP", sender);
+        write();
+        moveStore("local", "aside");
+        // While it streams, the server removes the file "promote" before it asks the archive.
+        try (Connection session = standby.server().connect()) {
+            Cluster.execute(session, "ALTER SYSTEM RESET synchronous_standby_names");
+            Cluster.execute(session, "SELECT pg_promote(false)");
+            Cluster.execute(session, "SELECT pg_sleep(2)");
+        }
+        moveStore("aside", "local");
+
+        try {
+            assertThat(standby.afterPromotion()).isEqualTo(ledger.last().state());
+        } finally {
+            Cluster.kill(primary);
+        }
+    }
+
+    @Test
+    void doubt_stopsNoStandby_butAPromotion_whichCanBeRepeated() throws Exception {
+        begin();
+        Standby standby = Standby.of(cluster, primary, "standby", "--set archive-get.patience=1s");
+        Path data = standby.server().dataDirectory();
+        standby.cutOff();
+        standby.awaitSleep();
+        write();
+        try (Connection session = primary.connect()) {
+            Cluster.archiveEverything(session);
+        }
+        write();
+        primary.stopAtOnce();
+        moveStore("local", "aside");
+        Files.delete(Files.createFile(data.resolve("notes.txt")));
+        standby.sql("SELECT pg_reload_conf()");
+        Cluster.await(
+                standby.server(),
+                () -> standby.server().lastLog().matches("(?s).*(TM-ARC-015|exit code 205).*"),
+                "the doubt is answered");
+        standby.awaitSleep();
+
+        standby.sql("SELECT pg_promote(false)");
+        Cluster.awaitStop(standby.server());
+        assertThat(standby.server().lastLog()).contains("the promotion is refused", "exit code 205");
+        assertThat(data.resolve("standby.signal")).exists();
+
+        moveStore("aside", "local");
+        standby.server().start();
+        assertThat(standby.promoted()).isEqualTo(ledger.last().state());
+        requireArchiving(standby);
+    }
+
+    @Test
+    void standbyThatGotPastTheFork_rejoins_andItsCommitsAreKeptAndCounted(S3Servers servers) throws Exception {
+        cluster.inBucket("local", servers.minio());
+        begin();
+        Standby blind = Standby.of(cluster, primary, "blind", "--standby");
+        Standby ahead = Standby.of(cluster, primary, "ahead", "--standby");
+        Ledger.State atFork = ledger.last().state();
+        try (ChaosProxy away = new ChaosProxy(servers.minio().endpoint())) {
+            away.delay(Duration.ofHours(1));
+            blind.fetchWith("--standby --set repository.local.s3.endpoint=" + away.endpoint());
+            blind.cutOff();
+            ahead.cutOff();
+            write();
+            primary.stopAtOnce();
+            ahead.set("wal_retrieve_retry_interval", "1s");
+            ahead.await(
+                    "SELECT count(*) = %d FROM journal".formatted(ledger.last().number()),
+                    "it has the streamed commits");
+            assertThat(blind.promoted()).isEqualTo(atFork);
+        }
+        try (Connection session = blind.server().connect()) {
+            Cluster.archiveEverything(session);
+        }
+
+        ahead.server().stop();
+        cluster.giveDirectory();
+        cluster.restore("ahead", "--delta", "--standby", "--primary", cluster.connection(blind.server()));
+        ahead.server().start();
+        ahead.follow(blind.server());
+        try (Connection session = ahead.server().connect()) {
+            assertThat(Ledger.read(session)).isEqualTo(atFork);
+        }
+        assertThat(cluster.directory().resolve("ahead.wal")).isDirectoryRecursivelyContaining("glob:**/00000001*");
+        assertThat(cluster.product().run("check", "--verbose").said()).contains("10 later commits of timeline 1");
+    }
+
+    private void begin() throws SQLException {
+        cluster.initRepositories();
+        primary = cluster.newServerWith(ledger);
+        WalReceiver.startSynchronous(cluster, primary);
+        write();
+    }
+
+    private void write() throws SQLException {
+        try (Connection session = primary.connect()) {
+            ledger.write(session, 10);
+        }
+    }
+
+    private void moveStore(String from, String to) throws IOException {
+        Files.move(cluster.repository(from), cluster.repository(to));
+    }
+
+    /** A checkpoint offers the archiver every old file that it finds in pg_wal. */
+    private void requireArchiving(Standby promoted) throws SQLException, IOException {
+        try (Connection session = promoted.server().connect()) {
+            ledger.write(session, 5);
+            Cluster.archiveEverything(session);
+            Cluster.execute(session, "CHECKPOINT");
+        }
+        promoted.await(
+                "SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
+                "nothing waits for the archiver");
+        assertThat(cluster.irregularSegments()).isEmpty();
+        assertThat(cluster.recovered("copy", "--latest"))
+                .isEqualTo(ledger.last().state());
+    }
+}
