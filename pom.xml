@@ -79,8 +79,8 @@
     <unit.skip>false</unit.skip>
     <!-- Modules are built side by side (.mvn/maven.config). Those that all others wait for use two processes. -->
     <unit.forks>1</unit.forks>
-    <!-- Quick tests end before the optimizing compiler pays off. Slow ones need it, because only it uses the processor's AES. -->
-    <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
+    <!-- Only the optimizing compiler uses the processor's AES and SHA, but most other code of a test ends before it pays off. -->
+    <test.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.002 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.002</test.compiler>
     <!-- JUnit's tags of the unit tests that run, and of those that are left out. The profile "full" leaves none out. -->
     <unit.only/>
     <unit.without>slow</unit.without>
@@ -95,7 +95,9 @@
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-try</javac.lint>
     <javac.werror>-Werror</javac.werror>
     <errorprone.main>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableAllWarnings ${errorprone.checks} -Xep:BooleanParameter:ERROR -Xep:SystemOut:ERROR -Xep:SystemExitOutsideMain:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</errorprone.main>
-    <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableAllWarnings ${errorprone.checks} -Xep:NullAway:OFF -Xep:InterruptedExceptionSwallowed:OFF</errorprone.test>
+    <!-- .ci/run adds the tests for its second JDK, which checks nothing in them that the first one has not. -->
+    <errorprone.without>target/generated</errorprone.without>
+    <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/(${errorprone.without}).* -XepDisableAllWarnings ${errorprone.checks} -Xep:NullAway:OFF -Xep:InterruptedExceptionSwallowed:OFF</errorprone.test>
     <!-- One line: javac takes the plugin and all its options as one argument. Reasons: docs/decisions/0003-checks.md -->
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:CheckReturnValue:Packages=reactor.core.publisher -Xep:CheckReturnValue:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:ArrayRecordComponent:ERROR -Xep:MutablePublicArray:ERROR -Xep:Immutable:ERROR -Xep:ImmutableEnumChecker:ERROR -Xep:NonFinalStaticField:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:PatternMatchingInstanceof:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NarrowCalculation:ERROR -Xep:BoxedPrimitiveEquality:ERROR -Xep:TimeUnitMismatch:ERROR -Xep:DurationToLongTimeUnit:ERROR -Xep:PreferJavaTimeOverload:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:InsecureCryptoUsage:ERROR -Xep:RestrictedApi:ERROR -Xep:ByteBufferBackingArray:ERROR -Xep:MustBeClosedChecker:ERROR -Xep:StreamResourceLeak:ERROR -Xep:InterruptedExceptionSwallowed:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:EmptyCatch:ERROR -Xep:UnusedException:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:WildcardImport:ERROR -Xep:MissingOverride:ERROR -Xep:ClassCanBeStatic:ERROR -Xep:MultiVariableDeclaration:ERROR</errorprone.checks>
 
@@ -833,7 +835,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${unit.compiler}</argLine>
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${test.compiler}</argLine>
           <groups>${unit.only}</groups>
           <excludedGroups>${unit.without}</excludedGroups>
           <!-- With several processes, Maven's own one looks for the tests. .mvn/jvm.config keeps BlockHound out of it. -->
@@ -869,8 +871,29 @@
       <id>full</id>
       <properties>
         <unit.without/>
-        <unit.compiler/>
       </properties>
+    </profile>
+    <profile>
+      <!-- Runs more tests on a tree that "mvn verify" has built and checked. It compiles nothing, so it does not see later edits. -->
+      <id>built</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <class-data.skip>true</class-data.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A test that -Dtest names runs even if it is slow, and most modules do not have it. -->

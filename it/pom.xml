@@ -11,6 +11,7 @@
   <name>Tidemark: scenarios on real servers</name>
   <properties>
     <scenarios>tiers/main-job.txt</scenarios>
+    <tidemark.class-data>false</tidemark.class-data>
   </properties>
 
   <dependencies>
@@ -172,12 +173,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} ${scenarios.argLine}</argLine>
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${test.compiler} ${scenarios.argLine}</argLine>
           <!-- Most scenarios wait for processes and disks. With only two at a time, a third of two cores would be idle. -->
           <forkCount>3</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <includesFile>${scenarios}</includesFile>
           <systemPropertyVariables>
+            <tidemark.class-data>${tidemark.class-data}</tidemark.class-data>
             <tidemark.versitygw>${tidemark.versitygw}</tidemark.versitygw>
             <tidemark.root>${maven.multiModuleProjectDirectory}</tidemark.root>
           </systemPropertyVariables>
@@ -200,6 +202,7 @@
       <id>full</id>
       <properties>
         <scenarios>tiers/full.txt</scenarios>
+        <tidemark.class-data>true</tidemark.class-data>
       </properties>
     </profile>
   </profiles>

@@ -1,4 +1,4 @@
-# Runs .ci/run on a machine with a Docker engine, so that the tests that need containers run too.
+# Runs .ci/run on a machine with a Docker engine, so that the tests that need containers run too, and .ci/pg_tde on Percona's packages.
 name: CI
 
 on:
@@ -29,6 +29,10 @@ jobs:
           java-version: |
             25
             17
+      # It fetches MinIO, Vault, etcd, Helm and pg_upgrade. .ci/run installs the rest with apt.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       # Some tests need root. Tidemark does not start from files of another user, so root gets a copy.
       - name: Test
         run: |
@@ -45,3 +49,33 @@ jobs:
         with:
           name: test-reports
           path: ${{ runner.temp }}/reports.tar.gz
+
+  pg_tde:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # Percona's image has its own packages of the server and of pg_tde. Some histories mount a file system.
+    container:
+      image: percona/percona-distribution-postgresql:17
+      options: --user root --privileged --init
+    steps:
+      - name: Install the tools
+        run: microdnf install -y binutils findutils gcc gcc-c++ git gzip make openssh-server openssl openssl-devel perl procps-ng tar util-linux
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install Maven, Python and Cosmian KMS
+        run: |
+          micromamba create --yes --prefix /opt/tools --channel conda-forge maven python=3.11 rust
+          PATH=/opt/tools/bin:$PATH cargo install --root /opt/tools --locked --features non-fips --version 5.26.0 cosmian_kms_server
+      # Tidemark does not start from files of another user, so root gets a copy.
+      - name: Test
+        run: |
+          cp -R "$GITHUB_WORKSPACE" /srv/tidemark
+          PATH=$JAVA_HOME/bin:/opt/tools/bin:$PATH /srv/tidemark/.ci/pg_tde /usr/pgsql-17

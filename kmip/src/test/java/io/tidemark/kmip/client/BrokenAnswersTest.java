@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Every fault in an answer causes a typed failure and ends the connection. */
+@Tag("slow")
 final class BrokenAnswersTest {
     private static final Duration SHORT = Duration.ofMillis(600);
     private static final Create CREATE = Create.aes(128, UsageMask.ENCRYPT, "new");
@@ -164,7 +165,6 @@ final class BrokenAnswersTest {
 
     @ParameterizedTest
     @MethodSource("violations")
-    @Tag("slow")
     void aWrongAnswer_isAViolation_isNotRepeated_andEndsItsConnection(UnaryOperator<Reply> violation) {
         once(Operation.GET, violation);
 

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the failed requests while servers are restarted, fail, or renew their certificates under constant load. */
+@Tag("slow")
 final class UnderLoadTest {
     @TempDir
     private Path directory;

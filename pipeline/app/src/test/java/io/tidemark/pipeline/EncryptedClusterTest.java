@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A whole cluster with pg_tde 2.2, handled only by commands: its WAL is archived, it is backed up, it is restored with its own
  * principal key and with another one, and its WAL is fetched into the copy.
  */
+@Tag("slow")
 final class EncryptedClusterTest {
     private static final WalSegmentSize SIZE = WalSegmentSize.MIN;
     private static final String FIRST = "00000001000000000000000F";
@@ -103,7 +104,6 @@ final class EncryptedClusterTest {
 
     /** In an emergency, nobody converts the segments first. */
     @Test
-    @Tag("slow")
     void cluster_comesBackOverWalThatWasArchivedWithoutTheKey() throws Exception {
         Path restored = directory.resolve("restored");
         Files.delete(stored(SECOND));
@@ -129,7 +129,6 @@ final class EncryptedClusterTest {
     }
 
     @Test
-    @Tag("slow")
     void cluster_comesBackUnderAnotherKey_whenItsOwnIsGone() throws Exception {
         Path restored = directory.resolve("restored");
         Path ring = directory.resolve("other.per");

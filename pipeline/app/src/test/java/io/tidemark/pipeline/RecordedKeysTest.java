@@ -27,12 +27,14 @@ import org.bouncycastle.crypto.modes.CBCModeCipher;
 import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** New internal keys, {@code --delta}, and what the commands say about keys, on a recorded cluster. */
+@Tag("slow")
 final class RecordedKeysTest {
     private static final int PAGE = 8192;
     private static final long TABLE = 16_439;

@@ -14,12 +14,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores a recorded cluster whose encryption has changed since the backup, or whose last WAL is not archived. */
+@Tag("slow")
 final class RecordedRecoveryTest {
     /** Where the server has stopped writing in segment D. */
     private static final int WRITTEN = 0x269A8;

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Results must be readable at a glance, so that a problem stands out. The manual shows the same outputs. */
+@Tag("slow")
 final class ShortOutputTest {
 
     @TempDir

@@ -43,6 +43,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Combinations that work are those that a restore and archive-get make. The one that fails, plain WAL with a file that says
  * it is encrypted, is never made. {@code EncryptedRestoreTest} tests the warning for a server that does not load pg_tde.
  */
+@Tag("slow")
 final class WalKeysOfACopyTest {
     private static final int HEADER = PrincipalKeyHeader.BYTES;
     private static final Duration PATIENCE = Duration.ofSeconds(60);

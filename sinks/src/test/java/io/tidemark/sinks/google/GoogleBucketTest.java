@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 
+@Tag("slow")
 final class GoogleBucketTest extends CloudContract {
     private static final ObjectName NAME = ObjectName.of("object");
 
@@ -248,7 +249,6 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
-    @Tag("slow")
     void keyOfAServiceAccount_isExchanged_andNeverShown() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
@@ -287,7 +287,6 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
-    @Tag("slow")
     void federation_exchangesThePodsCurrentToken(@TempDir Path directory) throws Exception {
         // Google's library sends the pod's token over TLS only.
         LoopbackCertificate loopback = LoopbackCertificate.madeIn(directory);
@@ -311,7 +310,6 @@ final class GoogleBucketTest extends CloudContract {
     }
 
     @Test
-    @Tag("slow")
     void certificate_mustBeTrusted(@TempDir Path directory) throws Exception {
         LoopbackCertificate loopback = LoopbackCertificate.madeIn(directory);
         try (ScriptedHttp secure = new ScriptedHttp(service, loopback.tls())) {

@@ -60,6 +60,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
 /** Faults while a backup runs: afterwards there is a complete backup or none. */
+@Tag("slow")
 final class BackupFaultsTest {
     private static final StoreUnavailable DOWN = new StoreUnavailable("reset by peer", null);
 
@@ -78,7 +79,6 @@ final class BackupFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void run_killedAtAnyPut_isNoBackupAndARerunIsOne() {
         int puts = putsOfAWholeBackup();
         MemoryStore memory = new MemoryStore();
@@ -219,7 +219,6 @@ final class BackupFaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"touched", "longer", "shorter", "gone", "new", "control", "started", "running"})
-    @Tag("slow")
     void run_whoseSourceChanges_failsWithoutManifest(String change) {
         String last = String.format(Locale.ROOT, "pack/%02d", putsOfAWholeBackup() - 2);
         // The last pack is stored after all files were read. A file whose times change before it is read is simply

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Backups of a stopped directory that pg_tde has encrypted. Files are decrypted and checked; encrypting them again gives the
  * original bytes.
  */
+@Tag("slow")
 final class EncryptedDirectoryTest {
     private static final int PAGE = FakeCluster.PAGE;
     private static final String SEQUENCE = "base/5/" + EncryptedCluster.SEQUENCE;
@@ -68,7 +69,6 @@ final class EncryptedDirectoryTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    @Tag("slow")
     void run_storesDecryptedPages_whichEncryptToTheOriginalFiles(TdeSet set) throws IOException {
         EncryptedCluster.lay(bench, set);
 

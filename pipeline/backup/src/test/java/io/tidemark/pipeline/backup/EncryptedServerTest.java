@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 
 /** Backups of a running server that pg_tde encrypts, while relations and keys come and go. */
+@Tag("slow")
 final class EncryptedServerTest {
     private static final String SEQUENCE = "base/5/" + EncryptedCluster.SEQUENCE;
     private static final PostgresFailed DENIED =
@@ -126,7 +127,6 @@ final class EncryptedServerTest {
     @EnumSource(
             value = BackupDefaults.Reading.class,
             names = {"FILES", "CONNECTION"})
-    @Tag("slow")
     void secondBackup_buildsOnTheFirst_andEncryptsToTheSameFiles(BackupDefaults.Reading reading) throws IOException {
         bench.dataDirectory = bench.cluster.root();
         bench.reading = reading;
@@ -458,7 +458,6 @@ final class EncryptedServerTest {
     }
 
     @Test
-    @Tag("slow")
     void run_afterReadingKeysHasFailed_readsThemAgain() {
         TdeFiles files = whole();
         AtomicInteger looks = new AtomicInteger();

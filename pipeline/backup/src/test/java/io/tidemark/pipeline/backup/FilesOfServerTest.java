@@ -48,12 +48,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Backups of a running server whose files Tidemark reads itself, while the server writes. */
+@Tag("slow")
 final class FilesOfServerTest {
     private static final Pattern LISTED =
             Pattern.compile("\"Path\": \"([^\"]+)\", \"Size\": ([0-9]+), .*\"Checksum\": \"([0-9a-f]{8})\"");

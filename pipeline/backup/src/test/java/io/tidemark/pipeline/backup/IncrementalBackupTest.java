@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a backup stores if an earlier one has most of the data, and which earlier backups it builds on. */
+@Tag("slow")
 final class IncrementalBackupTest {
     private static final String TABLE = "base/5/16432";
 
@@ -67,7 +68,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void changedPages_areStored_andNoOthers() throws IOException {
         Shelf shelf = bench.shelf();
         BackupResult full = bench.run();
@@ -81,7 +81,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void fileThatGrowsAndShrinks_isWholeEachTime() throws IOException {
         Shelf shelf = bench.shelf();
         bench.run();
@@ -102,7 +101,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void manyBackupsInARow_withRandomChanges_areWhole_andNoneReadsMuchMoreThanItNeeds() throws IOException {
         Shelf shelf = bench.shelf();
         bench.run();
@@ -126,7 +124,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void manifest_namesOnlyPacksThatItNeeds() throws IOException {
         Shelf shelf = bench.shelf();
         BackupResult full = bench.run();
@@ -160,7 +157,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void backupThatIsBeingRemoved_isNoParent() {
         Shelf shelf = bench.shelf();
         BackupResult first = bench.run();
@@ -187,7 +183,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void backupThatLostAPack_isNoParent() {
         MemoryStore store = new MemoryStore();
         Shelf shelf = bench.shelf("local", store, Requirement.REQUIRED);
@@ -203,7 +198,6 @@ final class IncrementalBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void backupFromBeforeChecksumsWereSwitched_isNoParent() throws IOException {
         bench.shelf();
         bench.cluster.controlWithoutChecksums();

@@ -68,6 +68,7 @@ import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
 
 /** Content of a backup over the replication protocol, and faults after which it has no manifest. */
+@Tag("slow")
 final class OnlineBackupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private BackupBench bench;
@@ -92,7 +93,6 @@ final class OnlineBackupTest {
 
     @ParameterizedTest
     @ValueSource(ints = {511, 512, 32_768, 1_048_576})
-    @Tag("slow")
     void run_ofAServer_canBeReadBackByteForByte(int messageBytes) throws IOException {
         served.messageBytes = messageBytes;
         served.tablespace(16_400, bench.scratch("ts1"));

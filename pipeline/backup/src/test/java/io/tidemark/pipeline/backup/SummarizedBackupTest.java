@@ -51,6 +51,7 @@ import reactor.core.scheduler.Schedulers;
  * Backups that read only what WAL summaries name. The tests rewrite whole files and name only some pages, so the content of a backup shows
  * exactly which pages were read.
  */
+@Tag("slow")
 final class SummarizedBackupTest {
     private static final int PAGE = FakeCluster.PAGE;
     private static final long RELATION = 20_000;
@@ -99,7 +100,6 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
     void onlyNamedPagesAndTheFirstChunk_areRead_throughSeveralBackups(BackupFormat format) throws IOException {
         bench.settings = bench.settings.in(format);
         byte[] expected = content(run(), TABLE);
@@ -139,7 +139,6 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @CsvSource({"350, 512", "350, 700", "350, 350", "0, 512", "4294967295, 700"})
-    @Tag("slow")
     void pagesFromTheLimitOn_andNewOnes_areRead(long limit, int pagesNow) throws IOException {
         byte[] before = content(run(), TABLE);
         bench.cluster.relation(TABLE, 0, pagesNow);
@@ -177,7 +176,6 @@ final class SummarizedBackupTest {
     }
 
     @Test
-    @Tag("slow")
     void mapsAndNewFiles_andFilesThatHadABadPage_areReadWhole() throws IOException {
         List<String> files = List.of(TABLE + "_vm", TABLE + "_fsm", TABLE, "base/5/20001");
         for (String file : files.subList(0, 2)) {
@@ -231,7 +229,6 @@ final class SummarizedBackupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"same", "lost"})
-    @Tag("slow")
     void encryptedFile_isPutTogether_onlyWhileItsKeyIsThere(String key) throws IOException {
         EncryptedCluster encrypted = EncryptedCluster.lay(bench, TdeSet.bundled("basic"));
         served.keys = new TdeDirectory(bench.cluster.root(), Schedulers.boundedElastic());
@@ -287,7 +284,6 @@ final class SummarizedBackupTest {
                 "limits.memory",
                 "over the connection"
             })
-    @Tag("slow")
     void anyDoubt_makesTheBackupCompare_andSayWhy(String why) throws IOException {
         bench.changes = why.equals("taken without summaries") ? BackupDefaults.Changes.COMPARE : bench.changes;
         run();

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(
         value = Onto.class,
         names = {"STOPPED_CLUSTER", "RENAMED_CLUSTER"})
+@Tag("slow")
 final class OldWalTest {
     private static final Instant TWO = Instant.parse("2026-11-27T02:00:00Z");
     private static final OldCluster WITHOUT = new OldCluster(null, Set.of(OldCluster.Consent.WITHOUT_OLD_WAL));
@@ -270,7 +271,6 @@ final class OldWalTest {
     }
 
     @Test
-    @Tag("slow")
     void damagedByte_isRefused_unlessTheTargetComesBeforeIt() throws IOException {
         Lsn sound = wal.commit(701, TWO.plusSeconds(20));
         Lsn damaged = wal.commit(702, TWO.plusSeconds(30));
@@ -377,7 +377,6 @@ final class OldWalTest {
     }
 
     @Test
-    @Tag("slow")
     void walDiskThatIsNotMounted_isRefused() throws IOException {
         leave(1);
         Files.move(data.resolve("pg_wal"), scratch.resolve("elsewhere"));

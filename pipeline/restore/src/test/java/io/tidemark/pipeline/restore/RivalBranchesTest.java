@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A server was set back to a snapshot and went on. Its new segments have the same names as segments in the repository, but
  * another content.
  */
+@Tag("slow")
 final class RivalBranchesTest {
     private static final Instant PROMOTED = Instant.parse("2026-11-27T03:30:00Z");
     private static final String FORK = "000000010000000000000003";
@@ -141,7 +142,6 @@ final class RivalBranchesTest {
     }
 
     @Test
-    @Tag("slow")
     void rivalBranch_endsWithItsOwnLastSegment_andTheCopyIsToldSo() throws IOException {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -177,7 +177,6 @@ final class RivalBranchesTest {
     }
 
     @Test
-    @Tag("slow")
     void branchWithAHole_isRefusedAndTheSegmentIsNamed() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 3);
@@ -190,7 +189,6 @@ final class RivalBranchesTest {
     }
 
     @Test
-    @Tag("slow")
     void timelineThatGoesOnFromTheRivals_isRestoredAlongThem_withoutAQuestion() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -208,7 +206,6 @@ final class RivalBranchesTest {
 
     /** Files of one branch with WAL of the other would give a cluster that never existed. */
     @Test
-    @Tag("slow")
     void backupOfAnotherBranch_isNotUsed() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -224,7 +221,6 @@ final class RivalBranchesTest {
 
     /** The newest backup is of a server that does not exist any more. The WAL of the running server was refused. */
     @Test
-    @Tag("slow")
     void rivalsFromBeforeTheBackup_stopTheRestore_whereTheyAreTheNewestThatCame() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 3);
@@ -260,7 +256,6 @@ final class RivalBranchesTest {
 
     /** While the new timeline has no file for a position, recovery reads the segment of the older timeline. */
     @Test
-    @Tag("slow")
     void timelineWithoutWalYet_goesOnFromTheBranchThatHasItsBeginning_orFromNone() {
         wal.first().store(repository, 1, 1, 6);
         wal.second().keepAsRivals(repository, 1, 3, 4);
@@ -343,7 +338,6 @@ final class RivalBranchesTest {
      * same in both.
      */
     @Test
-    @Tag("slow")
     void repositoriesThatDisagree_bothHaveTheBranch() {
         TestRepository other = new TestRepository();
         wal.first().store(repository, 1, 1, 4);

@@ -11,11 +11,13 @@ import io.tidemark.pipeline.cli.TestCommands.Ended;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Examines key servers with the command line, and selects the server that is meant. */
+@Tag("slow")
 final class KmipQueryCommandTest {
     @TempDir
     Path directory;

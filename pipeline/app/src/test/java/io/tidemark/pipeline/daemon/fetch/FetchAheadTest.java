@@ -31,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -44,6 +45,7 @@ import reactor.test.scheduler.VirtualTimeScheduler;
  * Recovery through the daemon. The next segments are in memory when they are asked for, and a failure ahead of time never
  * changes an answer.
  */
+@Tag("slow")
 final class FetchAheadTest {
     private static final int MIB = 1 << 20;
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which directories can be backed up, and which of their entries. */
+@Tag("slow")
 final class BackupSourceTest {
     private BackupBench bench;
     private Shelf shelf;
@@ -352,7 +353,6 @@ final class BackupSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pg_tde/wal_keys", "pg_tde/5_keys", "pg_tde/1663_keys"})
-    @Tag("slow")
     void run_whereAKeyFileOfPgTdeIsDamaged_isStoredAndNamesIt(String keys) throws IOException {
         bench.cluster.write("pg_tde/1664_providers", new byte[0]);
         assertThat(paths(bench.run())).contains("pg_tde/1664_providers");

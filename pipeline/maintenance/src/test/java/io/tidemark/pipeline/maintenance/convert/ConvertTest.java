@@ -43,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Segments that were archived while the principal key could not be fetched, and their conversion when it is back. */
+@Tag("slow")
 final class ConvertTest {
     private static final String FIRST = "00000001000000000000000A";
     private static final String SECOND = "00000001000000000000000B";
@@ -68,7 +69,6 @@ final class ConvertTest {
 
     @ParameterizedTest
     @MethodSource("servers")
-    @Tag("slow")
     void segmentsOfAnOutage_getTheirNormalForm_whenTheKeyIsBack(TdeServer server) throws IOException {
         pushWithoutKey(server, server.raw().keySet().toArray(String[]::new));
         server.giveKey(bench);
@@ -279,7 +279,6 @@ final class ConvertTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentOfAnOutage_isReadWithTheKeysOfALaterCapture() throws IOException {
         pushWithoutKey(server, FIRST);
         server.giveKey(bench);

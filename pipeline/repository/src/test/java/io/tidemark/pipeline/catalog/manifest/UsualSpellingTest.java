@@ -23,9 +23,11 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The quick readers and writers must agree with the general ones, for right lines and for damaged ones. */
+@Tag("slow")
 final class UsualSpellingTest {
     private static final int ROUNDS = 20_000 * Integer.getInteger("tidemark.effort", 1);
     private static final List<String> INSERTED = List.of(

@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -439,7 +438,6 @@ class KmipKeyProviderTest extends KeyProviderContract {
 
     @ParameterizedTest
     @ValueSource(strings = {"stopped", "cut", "closing", "resetting"})
-    @Tag("slow")
     void fetch_serverThatIsAway_neverMeansThatThereIsNoKey(String how) {
         kms.keys.distort(Operation.GET, reply -> switch (how) {
             case "cut" -> reply.cutAt(40);
@@ -470,7 +468,6 @@ class KmipKeyProviderTest extends KeyProviderContract {
         "0x100, UNUSABLE", "0x04, UNUSABLE", "0x05, UNUSABLE", "0x37, ABSENT", "0x01, ABSENT", "0x36, LOST",
         "0x0C, DENIED", "0x17, DENIED", "0x03, DENIED", "0x0B, STATE", "0x43, STATE", "0x80001234, UNUSABLE"
     })
-    @Tag("slow")
     void fetch_refusals_areGroupedByMeaning_andKeepTheirNumber(String number, Reason reason) {
         int code = Integer.parseUnsignedInt(number.substring(2), 16);
         kms.keys.refuse(Operation.GET, code, "no");

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
 
 /** Creates keys for Tidemark, exactly one even after interruptions, and encrypts with them at the server. */
+@Tag("slow")
 final class OwnKeyTest {
     private static final EventLoops LOOPS = EventLoops.open(1);
     private static final String NAME = "tidemark-own";
@@ -275,7 +276,6 @@ final class OwnKeyTest {
     }
 
     @Test
-    @Tag("slow")
     void create_severalAtOnce_leaveOneKeyOrFail() {
         Kms server = kms(Dialect.COSMIAN);
         for (int round = 0; round < 10; round++) {

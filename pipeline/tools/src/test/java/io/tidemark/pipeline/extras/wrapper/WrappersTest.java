@@ -48,6 +48,7 @@ import reactor.core.scheduler.Schedulers;
  * Runs both wrappers with real commands. They must pass on the right content, and believe a command's success only if it has
  * really read or written the whole segment.
  */
+@Tag("slow")
 final class WrappersTest {
     private static final String SEGMENT = "000000010000000000000009";
 
@@ -165,7 +166,6 @@ final class WrappersTest {
                 "test -p %p",
                 "head -c 8192 %p > ARCHIVE/head; cat %p > ARCHIVE/%f"
             })
-    @Tag("slow")
     void archiveCommandThatHasNotReadAll_isNeverBelieved(String command) {
         Throwable thrown = catchThrowable(() -> archive(command, Plaintext.IN_A_PIPE));
 
@@ -198,7 +198,6 @@ final class WrappersTest {
     }
 
     @Test
-    @Tag("slow")
     void segmentWithADamagedRecord_isArchivedAndRestored_withAnAlarmEach() throws IOException {
         encrypted[700_000] ^= 1;
         Files.write(segment, encrypted);

@@ -1,0 +1,131 @@
+"""Reads Maven's test reports in the working directory, and fails if tests were left out.
+
+reports.py         after .ci/run: each test class has run, or it/tiers says where it runs
+reports.py TIER    after .ci/pg_tde: each scenario of this file has run, and none was skipped
+"""
+
+import os
+import re
+import sys
+from collections import Counter
+from pathlib import Path
+from typing import NamedTuple
+from xml.etree import ElementTree
+
+# If root runs .ci/run, no test may be skipped for one of these.
+PROVIDED = re.compile(
+    r"needs: (tinyproxy|sshd|strace|python3|cryptography|pykmip|patroni|promtool|zstd|shellcheck|dash|pg_createcluster|mount|setpriv|root"
+    r"|-Dtidemark.installation)|micromamba"
+)
+TEST_METHOD = re.compile(r"^\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|ArchTest)\b", re.MULTILINE)
+
+
+class Result(NamedTuple):
+    """One test of a report. A text is empty if the test was not skipped, or needed no second try."""
+
+    test_class: str
+    method: str
+    skipped: str
+    first_failure: str
+
+
+def simple(test_class: str) -> str:
+    return test_class.rpartition(".")[2]
+
+
+def message(element: ElementTree.Element | None) -> str:
+    """The message is in an attribute or, in newer versions of surefire, in the text after the exception's name."""
+    if element is None:
+        return ""
+    text = element.get("message") or re.sub(r"^[\w.]+: ", "", element.text or "")
+    return text.strip().partition("\n")[0] or "without a reason"
+
+
+def read(pattern: str) -> list[Result]:
+    return [
+        Result(
+            case.get("classname", "").partition("$")[0],
+            re.split(r"\W", case.get("name", ""))[0],
+            message(case.find("skipped")),
+            message(case.find("flakyFailure")) or message(case.find("flakyError")),
+        )
+        for report in Path().glob(pattern)
+        for case in ElementTree.parse(report).iter("testcase")
+    ]
+
+
+def entries(file: str) -> list[str]:
+    return [line.strip() for line in Path(file).read_text().splitlines() if line.strip() and not line.startswith("#")]
+
+
+def tier(file: str) -> set[tuple[str, str]]:
+    """Returns the classes and methods that a file for failsafe names. An empty method stands for all of the class."""
+    named = (line.removeprefix("**/").removesuffix(".java").partition("#") for line in entries(file))
+    return {(name, method) for name, _, methods in named for method in methods.split("+")}
+
+
+def names(result: Result) -> set[tuple[str, str]]:
+    """Returns the entries of a tier that select this test."""
+    return {(simple(result.test_class), ""), (simple(result.test_class), result.method)}
+
+
+def test_classes() -> set[str]:
+    """A class with a test method counts whatever its name is, because Maven passes over other names in silence."""
+    found = set()
+    for sources in Path().glob("**/src/test/java"):
+        for file in sources.rglob("*.java"):
+            text = file.read_text()
+            has_tests = (file.stem.endswith("Test") and f"class {file.stem} extends" in text) or TEST_METHOD.search(text)
+            if has_tests and f"abstract class {file.stem}" not in text:
+                found.add(".".join(file.relative_to(sources).with_suffix("").parts))
+    return found
+
+
+def forgotten(results: list[Result]) -> list[str]:
+    live = tier("it/tiers/pg_tde.txt")
+    reasons = {name: reason for name, _, reason in (line.partition(": ") for line in entries("it/tiers/elsewhere.txt"))}
+    classes = test_classes()
+    listed = set(reasons) | {name for name, _ in live}
+    not_run = classes - {result.test_class for result in results if not result.skipped}
+    faults = [f"no tier runs {name}: run it, or give the reason in it/tiers/elsewhere.txt" for name in not_run if simple(name) not in listed]
+    faults += [f"it/tiers names {name}, which is not a test class" for name in listed - set(map(simple, classes))]
+    faults += [f"it/tiers/elsewhere.txt gives no reason for {name}" for name, reason in reasons.items() if not reason]
+    for result in results:
+        if "-Dtidemark.pg_tde" in result.skipped and not names(result) & live:
+            faults.append(f"{result.test_class}#{result.method} needs pg_tde: add it to it/tiers/pg_tde.txt")
+        if os.geteuid() == 0 and PROVIDED.search(result.skipped):
+            faults.append(f"{result.test_class} was skipped for something that this run must have: {result.skipped}")
+    return faults
+
+
+def left_out(results: list[Result], wanted: set[tuple[str, str]]) -> list[str]:
+    reported = {entry for result in results for entry in names(result)}
+    return [f"{name}#{method or '*'} has not run" for name, method in wanted - reported] + [
+        f"{result.test_class}#{result.method} was skipped: {result.skipped}" for result in results if result.skipped
+    ]
+
+
+def show(results: list[Result]) -> None:
+    print("ci: skipped tests and why")
+    for reason, count in Counter(result.skipped for result in results if result.skipped).most_common():
+        print(f"{count:7} {reason}")
+    print("ci: tests that failed, and passed when they ran again: each has a fault to be fixed")
+    for result in results:
+        if result.first_failure:
+            print(f"  {result.test_class}#{result.method}: {result.first_failure[:400]}")
+
+
+def main(arguments: list[str]) -> int:
+    if arguments:
+        faults = left_out(read("it/target/failsafe-reports/TEST-*.xml"), tier(arguments[0]))
+    else:
+        results = read("**/target/*-reports/TEST-*.xml")
+        show(results)
+        faults = forgotten(results)
+    for fault in sorted(set(faults)):
+        print(f"ci: FAILED: {fault}")
+    return 1 if faults else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,62 @@
+"""Runs reports.py on small source trees."""
+
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+LIVE = "it/tiers/pg_tde.txt"
+ELSEWHERE = "it/tiers/elsewhere.txt"
+
+
+class ReportsTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.tree = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.write(LIVE, "")
+        self.write(ELSEWHERE, "")
+        self.write("it/src/test/java/a/OneTest.java", "final class OneTest {\n    @Test\n}")
+        self.report("")
+
+    def write(self, name: str, text: str) -> None:
+        (self.tree / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.tree / name).write_text(text)
+
+    def report(self, outcome: str) -> None:
+        case = f'<testcase classname="a.OneTest" name="works(Path)[1]">{outcome}</testcase>'
+        self.write("it/target/failsafe-reports/TEST-a.OneTest.xml", f"<testsuite>{case}</testsuite>")
+
+    def faults(self, *arguments: str) -> str:
+        script = Path(__file__).resolve().with_name("reports.py")
+        done = subprocess.run([sys.executable, script, *arguments], cwd=self.tree, capture_output=True, text=True, check=False)
+        faults = done.stdout.partition("FAILED")[2]
+        self.assertEqual(done.returncode, 1 if faults else 0, done.stderr)
+        return faults
+
+    def test_class_with_a_name_that_maven_ignores_fails(self) -> None:
+        self.assertEqual(self.faults(), "")
+        self.write("it/src/test/java/a/Other.java", "final class Other {\n    @Test\n}")
+        self.assertIn("no tier runs a.Other", self.faults())
+
+    def test_skipped_class_needs_a_reason(self) -> None:
+        self.report('<skipped message="too long"/>')
+        self.assertIn("no tier runs a.OneTest", self.faults())
+        self.write(ELSEWHERE, "OneTest\nGoneTest: it takes a day")
+        self.assertRegex(self.faults(), "(?s)names GoneTest.*no reason for OneTest")
+        self.write(ELSEWHERE, "OneTest: it takes an hour")
+        self.assertEqual(self.faults(), "")
+
+    def test_test_that_needs_pg_tde_must_be_in_that_tier_and_run_there(self) -> None:
+        self.report("<skipped>a.Aborted: needs -Dtidemark.pg_tde</skipped>")
+        self.write(LIVE, "**/OneTest#other")
+        self.assertIn("add it to", self.faults())
+        self.assertIn("OneTest#other has not run", self.faults(LIVE))
+        self.write(LIVE, "**/OneTest#works")
+        self.assertEqual(self.faults(), "")
+        self.assertIn("was skipped", self.faults(LIVE))
+        self.report("")
+        self.assertEqual(self.faults(LIVE), "")
+
+
+if __name__ == "__main__":
+    unittest.main()
