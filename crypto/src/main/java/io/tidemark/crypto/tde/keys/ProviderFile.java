@@ -33,7 +33,7 @@ public final class ProviderFile {
     private static final int OPTIONS_BYTES = 1024;
     private static final int TYPE = OPTIONS + OPTIONS_BYTES;
     private static final int DELETED = 0;
-    private static final int MOST_TYPES = 127;
+    private static final int NEXT_TYPES = 8;
 
     private final byte[] content;
     private final List<Provider> providers;
@@ -148,12 +148,13 @@ public final class ProviderFile {
 
     /**
      * Describes the provider of one of the {@link #faults()}, if its record is sound but for a type that a later pg_tde may have added. pg_tde
-     * numbers its types one after the other, so a large number is damage.
+     * numbers its types one after the other, so a large number beside the options of a known type is damage.
      */
     public Optional<String> ofUnknownType(DamagedTdeFile fault) {
         int start = (int) fault.offset() - TYPE;
         int type = start % RECORD_BYTES == 0 ? little(content).getInt(start + TYPE) : DELETED;
-        if (type <= Type.values().length || type > MOST_TYPES) {
+        if (type <= Type.values().length
+                || (type > NEXT_TYPES && Arrays.stream(Type.values()).anyMatch(known -> hasOptionsOf(known, start)))) {
             return Optional.empty();
         }
         try {
@@ -162,6 +163,16 @@ public final class ProviderFile {
                     + ", which this version of Tidemark does not know");
         } catch (DamagedTdeFile alsoDamaged) {
             return Optional.empty();
+        }
+    }
+
+    private boolean hasOptionsOf(Type type, int start) {
+        try {
+            byte[] json =
+                    Content.text(content, start + OPTIONS, OPTIONS_BYTES, start + OPTIONS, "options of the provider");
+            return ProviderOptionsJson.parse(type, json, start + OPTIONS).type() == type;
+        } catch (DamagedTdeFile other) {
+            return false;
         }
     }
 

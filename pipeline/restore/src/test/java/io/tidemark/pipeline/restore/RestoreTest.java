@@ -13,6 +13,7 @@ import io.tidemark.pipeline.catalog.testing.Backups;
 import io.tidemark.pipeline.catalog.testing.TestBackup;
 import io.tidemark.pipeline.catalog.testing.TestRepository;
 import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.NotInThisVersion;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.json.Json;
@@ -299,6 +300,25 @@ final class RestoreTest {
 
         assertThat(Files.readString(target.resolve("backup_label"))).isEqualTo(LABEL_FILE);
         assertThat(target.resolve("tablespace_map")).doesNotExist();
+    }
+
+    @Test
+    void forkThatEncryptsItsWal_getsNoWalFromTheBackup() {
+        withOwnWal(TestBackup.ofDirectory(STOPPED))
+                .directory("open_pg_tde")
+                .file("open_pg_tde/wal_keys", new byte[424])
+                .store(repository);
+
+        assertThatThrownBy(() -> plan(RestoreRequest.latest(target)))
+                .isInstanceOf(NotInThisVersion.class)
+                .hasMessageContaining("open_pg_tde");
+    }
+
+    @Test
+    void forkWithPlainWal_isNamedInThePlan() {
+        withOwnWal(TestBackup.ofDirectory(STOPPED)).directory("open_pg_tde").store(repository);
+
+        assertThat(plan(RestoreRequest.latest(target)).notes()).anyMatch(note -> note.contains("open_pg_tde"));
     }
 
     @Test

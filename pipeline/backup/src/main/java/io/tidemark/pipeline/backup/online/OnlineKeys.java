@@ -16,6 +16,7 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.PostgresFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.ServerVerification;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import io.tidemark.pipeline.tde.TdeDirectory;
 import io.tidemark.pipeline.tde.TdeSource;
 import java.nio.file.Path;
@@ -200,6 +201,9 @@ public final class OnlineKeys implements EncryptionDetector.Watch, AutoCloseable
     private void requireNone(List<FilePath> left) {
         if (!left.isEmpty()) {
             KeysFailed first = keyless.get(left.get(0));
+            if (server.hasFork()) {
+                throw new KeysFailed(left.get(0) + " cannot be verified: " + OpenPgTde.FOUND, OpenPgTde.HINT, first);
+            }
             if (left.size() == 1 && first != null) {
                 throw first;
             }

@@ -21,6 +21,7 @@ import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.SystemIdentification;
+import io.tidemark.pipeline.tde.OpenPgTde;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -153,6 +154,10 @@ public record OnlineServer(
     boolean hasTde() {
         String libraries = libraries();
         return setting("pg_tde.wal_encrypt").isPresent() || libraries != null && libraries.contains("pg_tde");
+    }
+
+    boolean hasFork() {
+        return String.valueOf(libraries()).contains(OpenPgTde.NAME);
     }
 
     /** Whether the server encrypts its WAL. Then it certainly has keys, and a copy without them is useless. */
