@@ -122,23 +122,25 @@ final class StandbyTest {
 
     @Test
     @Order(4)
-    void archiveGet_inDoubtDuringAPromotion_endsAbove200() throws Exception {
+    void archiveGet_inDoubtAtTheLastStepOfAPromotion_endsAbove200() throws Exception {
         Product product = cluster.product().in(standby.dataDirectory());
         Path repository = cluster.repository("local");
         Path aside = repository.resolveSibling("aside");
-        Path promote = standby.dataDirectory().resolve("promote");
+        Path signal = standby.dataDirectory().resolve("standby.signal");
         Files.move(repository, aside);
         try {
             Programs.Outcome polled =
-                    product.run("archive-get", "00000001000000000000000F", "pg_wal/RECOVERYXLOG-test");
+                    product.run("archive-get", "0000000100000000000000FF", "pg_wal/RECOVERYXLOG-test");
             assertThat(polled.exit()).as(polled.said()).isEqualTo(1);
             assertThat(polled.errors()).isNotBlank();
 
-            Files.createFile(promote);
-            Programs.Outcome asked = product.run("archive-get", "00000001000000000000000F", "pg_wal/RECOVERYXLOG-test");
+            // The server itself must not ask meanwhile. Killed, it leaves its files as they are.
+            Cluster.kill(standby);
+            Files.delete(signal);
+            Programs.Outcome asked = product.run("archive-get", "00000001.history", "pg_wal/RECOVERYXLOG-test");
             assertThat(asked.exit()).as(asked.said()).isGreaterThan(200);
+            assertThat(signal).exists();
         } finally {
-            Files.deleteIfExists(promote);
             Files.move(aside, repository);
         }
     }
@@ -147,7 +149,7 @@ final class StandbyTest {
     @Test
     @Order(5)
     void backupOfAStandbyThatIsPromoted_failsWithoutAManifest() throws Exception {
-        // the test before may have shut the standby down
+        // the test before has killed the standby
         standby.stopAtOnce();
         standby.start();
         Programs.Running backup = cluster.startBackup(standby, "--max-rate", "512KiB");

@@ -18,7 +18,6 @@ import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.DatabaseState;
-import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.PostmasterPid;
 import io.tidemark.pipeline.stage.WrittenEnd;
 import io.tidemark.pipeline.wal.WalFileName;
@@ -67,11 +66,12 @@ record PromotionVerdict(
             // The daemon may have died in this step, and the command repeats it.
             return notes.of(Kind.HELD).contains(file);
         }
-        Optional<PgControl> control = origin.control();
-        return Files.notExists(origin.directory().resolve("recovery.signal"))
-                && (control.isPresent()
-                        ? control.get().state() == DatabaseState.IN_ARCHIVE_RECOVERY
-                        : !notes.isEmpty());
+        // A standby may have recovery.signal too, which PostgreSQL then leaves.
+        return !notes.isEmpty()
+                || (Files.notExists(origin.directory().resolve("recovery.signal"))
+                        && origin.control()
+                                .filter(control -> control.state() == DatabaseState.IN_ARCHIVE_RECOVERY)
+                                .isPresent());
     }
 
     /** Emits a doubt if the promotion is refused. */

@@ -106,6 +106,16 @@ final class PromotionVerdictTest {
     }
 
     @Test
+    void standbyThatAlsoHasRecoverySignal_isJudgedToo() throws IOException {
+        Files.createFile(bench.data.resolve("recovery.signal"));
+        askInDoubt();
+        commit();
+        opening.set(Mono.empty());
+
+        requireRefused("has more of");
+    }
+
+    @Test
     void commitAfterARecoveryTarget_isNotMissed() throws IOException {
         askInDoubt();
         commit();

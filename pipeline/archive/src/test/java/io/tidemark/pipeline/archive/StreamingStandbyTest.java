@@ -255,6 +255,7 @@ final class StreamingStandbyTest {
         stream();
         assertThat(isAbsent(SEGMENT)).isTrue();
         Files.move(bench.data.resolve("standby.signal"), bench.data.resolve("recovery.signal"));
+        start(Duration.ofHours(1));
         storeFailure.set(new StoreUnavailable("no connection", null));
 
         assertThat(isAbsent(SEGMENT)).isFalse();
