@@ -207,7 +207,7 @@ final class ServerHabitsTest {
         KmipException failure = Lab.failure(lab.client().ask(lab.get));
 
         assertThat(failure).isInstanceOf(TlsRefused.class);
-        assertThat(failure.hint()).contains(cipher);
+        assertThat(failure.hint()).contains("give it an EC certificate").doesNotContain(cipher);
         lab.hasKey(lab.client(
                 lab.settings(), lab.tls("client-alice.crt", TlsOptions.STANDARD.withCiphers(List.of(cipher)))));
     }
