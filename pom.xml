@@ -75,12 +75,15 @@
     <postgres18.version>18.7.0</postgres18.version>
     <postgres19.version>19.0.0</postgres19.version>
 
-    <class-data.skip>false</class-data.skip>
+    <quick-tests>false</quick-tests>
+    <class-data.skip>${quick-tests}</class-data.skip>
     <unit.skip>false</unit.skip>
     <!-- Modules are built side by side (.mvn/maven.config). Those that all others wait for use two processes. -->
     <unit.forks>1</unit.forks>
     <!-- Only the optimizing compiler uses the processor's AES and SHA, but most other code of a test ends before it pays off. -->
     <test.compiler>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.002 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.002</test.compiler>
+    <!-- Quick tests are faster without it. -->
+    <unit.compiler>-XX:TieredStopAtLevel=1</unit.compiler>
     <!-- JUnit's tags of the unit tests that run, and of those that are left out. The profile "full" leaves none out. -->
     <unit.only/>
     <unit.without>slow</unit.without>
@@ -835,7 +838,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${test.compiler}</argLine>
+          <argLine>@{argLine} ${test.argLine} ${jdk.argLine} -XX:+UseSerialGC ${unit.compiler}</argLine>
           <groups>${unit.only}</groups>
           <excludedGroups>${unit.without}</excludedGroups>
           <!-- With several processes, Maven's own one looks for the tests. .mvn/jvm.config keeps BlockHound out of it. -->
@@ -852,6 +855,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests of mvn verify need no class data, which take minutes. A build with -DskipTests or -Pfull makes them. -->
+      <id>quick-tests</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <quick-tests>true</quick-tests>
+      </properties>
+    </profile>
     <profile>
       <!-- Iterating: no formatter, no Error Prone, no API checks, no class-data archives. The build without it is the one that counts. -->
       <id>fast</id>
@@ -871,6 +886,8 @@
       <id>full</id>
       <properties>
         <unit.without/>
+        <unit.compiler>${test.compiler}</unit.compiler>
+        <quick-tests>false</quick-tests>
       </properties>
     </profile>
     <profile>

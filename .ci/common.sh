@@ -30,11 +30,13 @@ make_scratch() {
 of_pom() { sed -n "s,.*<$1>\(.*\)</$1>.*,\1,p" pom.xml | head -1; }
 
 # test_archive OPTION...: makes the tar archive of the built tree, unpacks it in "scratch", and lets Maven run the scenarios on it.
+# It is unpacked where it was made. At another path, its class data do not fit the longer class path of WarmJava.
 test_archive() {
     local version
     version=$(of_pom version)
-    deploy/packages/archive "$scratch/made" "$version" "$(of_pom project.build.outputTimestamp)" &&
-        tar -xpzf "$scratch"/made/release/*.tar.gz -C "$scratch" && rm -rf "$scratch/made" &&
+    deploy/bin/tidemark-class-data &&
+        deploy/packages/archive "$scratch" "$version" "$(of_pom project.build.outputTimestamp)" &&
+        rm -rf "${scratch:?}/tidemark-$version" && tar -xpzf "$scratch"/release/*.tar.gz -C "$scratch" &&
         mvn -B -ntp -Pfull,built verify -Dtidemark.installation="$scratch/tidemark-$version" \
             -Dscenarios.argLine=-Djava.io.tmpdir="$scratch" "$@"
 }

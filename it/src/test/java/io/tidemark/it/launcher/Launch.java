@@ -1,6 +1,5 @@
 package io.tidemark.it.launcher;
 
-import io.tidemark.it.cluster.Shipped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 record Launch(List<String> before, Map<String, String> environment, List<String> command) {
 
-    static final Path JAVA = Shipped.java();
+    static final Path JAVA = Path.of(System.getProperty("java.home"), "bin/java");
 
     static Launch of(Path launcher, String... arguments) {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));

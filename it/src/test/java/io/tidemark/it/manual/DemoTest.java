@@ -83,8 +83,8 @@ final class DemoTest {
     }
 
     private Programs.Running start(String... options) {
-        Stream<String> words =
-                Stream.concat(Stream.of(ROOT.resolve("deploy/bin/tidemark").toString(), "demo"), Stream.of(options));
+        Path launcher = Shipped.installation().orElse(ROOT.resolve("deploy")).resolve("bin/tidemark");
+        Stream<String> words = Stream.concat(Stream.of(launcher.toString(), "demo"), Stream.of(options));
         return programs.start(words.toList(), ROOT);
     }
 
