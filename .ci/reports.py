@@ -42,9 +42,10 @@ def message(element: ElementTree.Element | None) -> str:
 
 
 def read(pattern: str) -> list[Result]:
+    """Nested classes count for their outer class. Maven appends the suffix of a report to the name, in parentheses."""
     return [
         Result(
-            case.get("classname", "").partition("$")[0],
+            re.split(r"[$(]", case.get("classname", ""))[0],
             re.split(r"\W", case.get("name", ""))[0],
             message(case.find("skipped")),
             message(case.find("flakyFailure")) or message(case.find("flakyError")),

@@ -22,8 +22,8 @@ class ReportsTest(unittest.TestCase):
         (self.tree / name).parent.mkdir(parents=True, exist_ok=True)
         (self.tree / name).write_text(text)
 
-    def report(self, outcome: str) -> None:
-        case = f'<testcase classname="a.OneTest" name="works(Path)[1]">{outcome}</testcase>'
+    def report(self, outcome: str, name: str = "a.OneTest") -> None:
+        case = f'<testcase classname="{name}" name="works(Path)[1]">{outcome}</testcase>'
         self.write("it/target/failsafe-reports/TEST-a.OneTest.xml", f"<testsuite>{case}</testsuite>")
 
     def faults(self, *arguments: str) -> str:
@@ -37,6 +37,11 @@ class ReportsTest(unittest.TestCase):
         self.assertEqual(self.faults(), "")
         self.write("it/src/test/java/a/Other.java", "final class Other {\n    @Test\n}")
         self.assertIn("no tier runs a.Other", self.faults())
+
+    def test_nested_class_and_suffix_count_for_the_class(self) -> None:
+        for name in ("a.OneTest(slow)", "a.OneTest$Inner(slow)"):
+            self.report("", name)
+            self.assertEqual(self.faults(), "")
 
     def test_skipped_class_needs_a_reason(self) -> None:
         self.report('<skipped message="too long"/>')
