@@ -49,6 +49,7 @@ final class PgTdeCheckTest {
             "INSERT INTO pg_extension VALUES (99999, 'pg_tde', 10, 'public'::regnamespace, false, '2.2')",
             "CREATE FUNCTION pg_tde_ddl_command_start_capture() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'",
             "CREATE FUNCTION pg_tde_ddl_command_end_capture() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'",
+            "CREATE FUNCTION pg_tde_version() RETURNS text LANGUAGE sql AS $$ SELECT 'pg_tde 2.2.0' $$",
             "CREATE ACCESS METHOD tde_heap TYPE TABLE HANDLER heap_tableam_handler",
             "CREATE FUNCTION pg_tde_is_encrypted(relation regclass) RETURNS boolean STRICT LANGUAGE sql"
                     + " AS $$ SELECT relation::text = 'public.sealed' $$",
@@ -114,11 +115,25 @@ final class PgTdeCheckTest {
                 findings().stream().filter(finding -> finding.advice() != null).toList();
         assertThat(advice)
                 .extracting(Finding::advice)
-                .containsExactly(Advice.PLAIN_WAL, Advice.ENFORCE_ENCRYPTION, Advice.TEMPORARY_FILES);
+                .containsExactly(Advice.REWIND, Advice.PLAIN_WAL, Advice.ENFORCE_ENCRYPTION, Advice.TEMPORARY_FILES);
 
-        follow(advice.get(1));
+        follow(advice.get(2));
 
         assertThat(findings()).noneMatch(finding -> finding.advice() == Advice.ENFORCE_ENCRYPTION);
+    }
+
+    @Test
+    void versionThatCannotBeRead_hidesNoOtherFinding() throws Exception {
+        try (Connection session = server.connect()) {
+            Cluster.execute(session, "ALTER FUNCTION pg_tde_version RENAME TO hidden");
+            List<Finding> found = findings();
+            Cluster.execute(session, "ALTER FUNCTION hidden RENAME TO pg_tde_version");
+
+            assertThat(found)
+                    .anyMatch(finding -> finding.text().contains("version is not known"))
+                    .anyMatch(finding -> finding.advice() == Advice.PLAIN_WAL)
+                    .hasSameSizeAs(findings());
+        }
     }
 
     private Finding only(Verdict verdict) {

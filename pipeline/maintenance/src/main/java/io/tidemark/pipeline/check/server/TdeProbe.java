@@ -7,6 +7,7 @@ import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.SessionMode;
 import io.tidemark.pipeline.tde.OpenPgTde;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -119,6 +121,16 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                 : Finding.ok(NAME, "loaded, WAL is not encrypted");
     }
 
+    /** The role may be forbidden to call the function. That must not hide what else is wrong in the database. */
+    private static Optional<String> versionOf(PostgresConnection connection, String schema) {
+        try {
+            QueryResult answer = await(connection.query("SELECT " + schema + ".pg_tde_version() AS version"));
+            return Optional.of(text(answer.single(), "version"));
+        } catch (PostgresFailed refused) {
+            return Optional.empty();
+        }
+    }
+
     /** If the database has the extension, {@code databases} gets it, and {@code version} that of the loaded library. */
     private void examineDatabase(
             ProbeReport report, String database, List<TdeAdvice.Database> databases, Consumer<String> version) {
@@ -130,10 +142,7 @@ public record TdeProbe(ServerAccess access, Mono<ServerState> server) implements
                 // Without the trigger functions, the database does not have the extension.
                 if (!triggers.isEmpty()) {
                     String schema = RoleSql.identifier(triggers.get(0).schema());
-                    version.accept(text(
-                            await(connection.query("SELECT " + schema + ".pg_tde_version() AS version"))
-                                    .single(),
-                            "version"));
+                    versionOf(connection, schema).ifPresent(version);
                     List<QueryResult.Row> plain = await(connection.query(String.format(Locale.ROOT, PLAIN, schema)))
                             .rows();
                     long number = plain.isEmpty() ? 0 : Long.parseLong(text(plain.get(0), "number"));

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * What is known about the version of pg_tde that a server has loaded.
  *
- * @param text what {@code pg_tde_version()} returns, such as {@code pg_tde 2.2.0}; empty if no database has the extension
+ * @param text what {@code pg_tde_version()} returns, such as {@code pg_tde 2.2.0}; empty if it could not be called
  */
 record TdeVersion(String text) {
     private static final String TESTED = "pg_tde 2.2.0";
@@ -26,7 +26,8 @@ record TdeVersion(String text) {
     private Finding tested() {
         if (text.isEmpty()) {
             return Finding.skipped(
-                    TdeProbe.NAME, "its version is not known, because no database that was checked has the extension");
+                    TdeProbe.NAME,
+                    "its version is not known, because pg_tde_version() could not be called in any database that was checked");
         }
         return text.equals(TESTED)
                 ? Finding.ok(TdeProbe.NAME, "the version is " + text + ", with which Tidemark was tested")
