@@ -29,10 +29,10 @@ final class StandbyCall {
     /** How long the first round waits for a key. Each later one waits a second longer. */
     static final Duration KEY_LIMIT = Duration.ofSeconds(5);
 
-    /** The same if a call has waited in vain a moment ago. Such a round counts only if it leaves no doubt. */
+    /** How long a round waits for a key that was not available a moment ago. Such a round counts only if it leaves no doubt. */
     private static final Duration SHORT_KEY_LIMIT = Duration.ofSeconds(1);
 
-    /** The same for a standby that is known to be behind, and that no stream has helped. Its key server may only be slow. */
+    /** How long a standby waits for a key if it is behind and has not streamed since. Its key server may only be slow. */
     private static final Duration LONG_KEY_LIMIT = Duration.ofSeconds(30);
 
     private final ArchiveQuestions questions;

@@ -82,7 +82,7 @@ final class StandbyRound {
                         : Mono.empty()));
     }
 
-    /** Returns whether the finished round has asked for a key in vain. */
+    /** Returns whether the finished round needed a key that was not available. */
     boolean lackedKey() {
         return lackedKey;
     }

@@ -177,7 +177,7 @@ public final class WalFetcher {
     }
 
     /**
-     * Gives this fetcher what it needs if the server is a standby.
+     * Sets how this fetcher reads the WAL position of a standby, and where it remembers outages.
      *
      * @param received emits how much WAL the server has; empty if that is not known
      * @param marks null without {@code --standby}

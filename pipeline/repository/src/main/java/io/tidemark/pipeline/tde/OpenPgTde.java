@@ -38,7 +38,7 @@ public final class OpenPgTde {
         }
     }
 
-    /** @param consequence what is not done for that reason */
+    /** @param consequence the end of the message, which names the refused action */
     public static NotInThisVersion refusal(String consequence) {
         return new NotInThisVersion(FOUND + ", so " + consequence, HINT);
     }

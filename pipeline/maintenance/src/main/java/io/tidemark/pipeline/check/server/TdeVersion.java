@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What is known about the version of pg_tde that a server has loaded.
+ * Reports whether Tidemark was tested with the loaded version of pg_tde, and gives advice about rewinds.
  *
  * @param text what {@code pg_tde_version()} returns, such as {@code pg_tde 2.2.0}; empty if it could not be called
  */
