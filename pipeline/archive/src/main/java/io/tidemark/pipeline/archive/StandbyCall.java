@@ -50,18 +50,16 @@ final class StandbyCall {
         Mono<Void> write(FoundFile found, Duration keyLimit);
     }
 
-    private StandbyCall(ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks)
-            throws IOException {
-        this.questions = questions;
+    private StandbyCall(ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks, boolean isLastStep) throws IOException { this.questions = questions;
         this.origin = questions.origin();
         this.request = request;
         this.received = received;
         this.notes = new StandbyNotes(origin.directory());
-        this.isLastStep = PromotionVerdict.isLastStep(origin, request.file());
+        this.isLastStep = isLastStep;
         this.sawPromoteFile = origin.hasPromoteFile();
         this.streaming = marks == null
                 ? null
-                : StreamingStandby.begin(origin, request, marks, questions.files(), questions.events())
+                : StreamingStandby.begin(questions, request, marks, isLastStep)
                         .orElse(null);
     }
 
@@ -74,9 +72,8 @@ final class StandbyCall {
     static Optional<StandbyCall> begin(
             ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks)
             throws IOException {
-        return questions.origin().isStandby() || PromotionVerdict.isLastStep(questions.origin(), request.file())
-                ? Optional.of(new StandbyCall(questions, request, received, marks))
-                : Optional.empty();
+        boolean isLastStep = PromotionVerdict.isLastStep(questions.origin(), request.file());
+return isLastStep || questions.origin().isStandby() ? Optional.of(new StandbyCall(questions, request, received, marks, isLastStep)): Optional.empty();
     }
 
     /** Emits the answer. It is a doubt only if a promotion is refused. Blocks for a moment. */

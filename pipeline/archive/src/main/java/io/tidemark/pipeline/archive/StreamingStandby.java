@@ -51,32 +51,28 @@ final class StreamingStandby {
     private final String server;
     private final Instant started;
     private final Set<String> probed = ConcurrentHashMap.newKeySet();
-    private boolean isLastStep;
+    private final boolean isLastStep;
 
     private StreamingStandby(
-            Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events, Instant started)
+            ArchiveQuestions questions, FetchRequest request, TimeMarks marks, Instant started, boolean isLastStep)
             throws IOException {
 
         this.request = request;
         this.marks = marks;
-        this.files = files;
-        this.events = events;
-        this.server = origin.directory().toRealPath().toString();
+        this.isLastStep = isLastStep; this.files = questions.files(); this.events = questions.events(); this.server = questions.origin().directory().toRealPath().toString();
         this.started = started;
     }
 
     /** Begins a call, and notes whether the server has streamed until now. Empty if the server does not run. Blocks. */
     static Optional<StreamingStandby> begin(
-            Origin origin, FetchRequest request, TimeMarks marks, Scheduler files, EventLog events) throws IOException {
+            ArchiveQuestions questions, FetchRequest request, TimeMarks marks, boolean isLastStep) throws IOException { Origin origin = questions.origin();
         StreamingSigns signs = new StreamingSigns(origin.directory());
         Optional<Instant> started = signs.serverStart();
         if (started.isEmpty()) {
             return Optional.empty();
         }
-        StreamingStandby standby = new StreamingStandby(origin, request, marks, files, events, started.get());
-        if (PromotionVerdict.isLastStep(origin, request.file())) {
+        StreamingStandby standby = new StreamingStandby(questions, request, marks, started.get(), isLastStep); if (isLastStep) {
             // The newest segment is the new timeline's, and no sign of a stream. The store gets one more full chance.
-            standby.isLastStep = true;
             return Optional.of(standby);
         }
         // The option may have been added since the last call.

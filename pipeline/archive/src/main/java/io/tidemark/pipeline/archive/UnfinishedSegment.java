@@ -102,8 +102,8 @@ final class UnfinishedSegment {
         String name = offer.repository().name();
         StreamedSegments.Cover cover = offer.cover();
         boolean isStandby = origin.isStandby();
-        // A standby asks again and again, so it reads only the new pieces. WAL that is rewritten must not pass that
-        // step twice.
+        // A standby asks again and again, so it reads only the new pieces.
+        // WAL that is rewritten must not pass that step twice.
         Lsn kept = isStandby && !ReplayRewriting.mayRewrite(origin)
                 ? own.alignedDown(WalPageHeader.PAGE_BYTES)
                 : Lsn.INVALID;

@@ -45,8 +45,7 @@ public final class WalFetcher {
 
     private final Delivery delivery;
 
-    private volatile Mono<Lsn> received = Mono.empty();
-    private volatile @Nullable TimeMarks marks;
+    private final Mono<Lsn> received; private final @Nullable TimeMarks marks;
 
     /**
      * @param repositories to ask, in this order; at least one
@@ -73,8 +72,10 @@ public final class WalFetcher {
         this.settings = settings;
         this.files = files;
 
-        this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events);
-    }
+        this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events); this.received = Mono.empty(); this.marks = null; }
+
+private WalFetcher(WalFetcher other, Mono<Lsn> received, @Nullable TimeMarks marks) {
+this.questions = other.questions; this.origin = other.origin; this.server = other.server; this.settings = other.settings; this.files = other.files; this.delivery = other.delivery; this.received = received; this.marks = marks; }
 
     /**
      * Returns the answer of the repositories. A failure of a repository is an answer too, {@link Answer.InDoubt}. A cancelled
@@ -177,15 +178,13 @@ public final class WalFetcher {
     }
 
     /**
-     * Sets how this fetcher reads the WAL position of a standby, and where it remembers outages.
+     * Returns a fetcher that can read the WAL position of a standby, and can remember outages.
      *
      * @param received emits how much WAL the server has; empty if that is not known
      * @param marks null without {@code --standby}
      */
     public WalFetcher forStandby(Mono<Lsn> received, @Nullable TimeMarks marks) {
-        this.received = received;
-        this.marks = marks;
-        return this;
+        return new WalFetcher(this, received, marks);
     }
 
     /** Emits the call if the server is a standby, or is just ending its recovery. */

@@ -122,8 +122,8 @@ public final class PatroniCommand {
                 try {
                     return restore.run(context);
                 } catch (KeysFailed away) {
-                    // If its method fails, Patroni deletes the directory, and with it the WAL that only an old leader
-                    // has.
+                    // If its method fails, Patroni deletes the directory.
+// An old leader would then lose the WAL that only it has.
                     if (!away.isTransient()
                             || !OldDirectory.hasKeysOfPgTde(
                                     context.workingDirectory().resolve(common.directory))

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.online;
 
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -152,12 +153,13 @@ public record OnlineServer(
 
     /** Whether the server has loaded pg_tde, as far as the role can see. */
     boolean hasTde() {
-        String libraries = libraries();
-        return setting("pg_tde.wal_encrypt").isPresent() || libraries != null && libraries.contains("pg_tde");
+        return setting("pg_tde.wal_encrypt").isPresent() || loads("pg_tde") || hasFork();
     }
 
     boolean hasFork() {
-        return String.valueOf(libraries()).contains(OpenPgTde.NAME);
+        return loads(OpenPgTde.NAME); }
+
+private boolean loads(String library) { return new PreloadedLibraries(setting("shared_preload_libraries").orElse("")).has(library);
     }
 
     /** Whether the server encrypts its WAL. Then it certainly has keys, and a copy without them is useless. */

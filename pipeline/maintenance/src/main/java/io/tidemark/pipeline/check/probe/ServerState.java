@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.probe;
 
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +90,6 @@ public record ServerState(
 
     /** Returns whether {@code shared_preload_libraries} has this library, with or without a path and quotes. */
     public boolean loads(String library) {
-        return Pattern.compile("(^|[,/\"\\s])" + Pattern.quote(library) + "($|[,.\"\\s])")
-                .matcher(setting("shared_preload_libraries").orElse(""))
-                .find();
+        return new PreloadedLibraries(setting("shared_preload_libraries").orElse("")).has(library);
     }
 }
