@@ -8,6 +8,7 @@ import io.tidemark.pipeline.archive.Origin;
 import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.archive.standby.UnfinishedMarks;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.postgres.RunningServer;
@@ -113,6 +114,10 @@ public final class Batch {
     public void fetchAfter(FetchRequest delivered, Path branch, WalFetcher fetcher) throws IOException {
         if (!(delivered.file() instanceof WalFileName.Segment segment)
                 || !delivered.destination().equals(RECOVERED)) {
+            return;
+        }
+        // Nothing follows an unfinished segment. While a batch waits for a store, that segment gets out of date.
+        if (new UnfinishedMarks(origin.directory()).has(segment.name())) {
             return;
         }
         long free = Files.getFileStore(origin.directory().resolve("pg_wal")).getUsableSpace();
