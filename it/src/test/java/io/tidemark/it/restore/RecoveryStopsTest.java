@@ -20,8 +20,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -29,17 +32,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * end the recovery early and promote the server, and lose data. Instead the recovery must stop, and continue when the fault is
  * repaired.
  *
- * <p>Each test restores its own server from the same repository, breaks one thing, and repairs it.
+ * <p>All tests use one restored server. Each breaks one thing and repairs it, and the last one lets the recovery end.
  */
 @ExtendWith(TestEnvironment.Provided.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class RecoveryStopsTest {
     private static final long SEED = 17_007;
 
     private final Cluster cluster;
     private final Ledger ledger = new Ledger(SEED);
     private final Path installation;
-    private int attempts;
+    private PostgresServer restored;
 
     RecoveryStopsTest(TestEnvironment environment) {
         cluster = Cluster.withOwnInstallation(environment);
@@ -66,6 +70,7 @@ final class RecoveryStopsTest {
             Cluster.archiveEverything(session);
         }
         cluster.destroy(server);
+        restored = cluster.restore("restored", "--latest");
     }
 
     @AfterAll
@@ -76,21 +81,20 @@ final class RecoveryStopsTest {
     @Test
     void missingJar() throws Exception {
         Path jar = jar("pipeline");
-        stopsAndResumes(() -> move(jar, aside(jar)), () -> move(aside(jar), jar));
+        stops(() -> move(jar, aside(jar)), () -> move(aside(jar), jar));
     }
 
     @Test
     void corruptJar() throws Exception {
         Path jar = jar("reactor-core");
         byte[] whole = Files.readAllBytes(jar);
-        stopsAndResumes(
-                () -> Files.write(jar, "not a jar".getBytes(StandardCharsets.US_ASCII)), () -> Files.write(jar, whole));
+        stops(() -> Files.write(jar, "not a jar".getBytes(StandardCharsets.US_ASCII)), () -> Files.write(jar, whole));
     }
 
     @Test
     void jarThatOthersMayWrite() throws Exception {
         Path jar = jar("pipeline");
-        stopsAndResumes(
+        stops(
                 () -> Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-rw-rw-")),
                 () -> Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-r--r--")));
     }
@@ -98,40 +102,48 @@ final class RecoveryStopsTest {
     @Test
     void repositoryGone() throws Exception {
         Path repository = cluster.repository("local");
-        stopsAndResumes(() -> move(repository, aside(repository)), () -> move(aside(repository), repository));
+        stops(() -> move(repository, aside(repository)), () -> move(aside(repository), repository));
     }
 
     @Test
     void keyGone() throws Exception {
         Path key = cluster.directory().resolve("box.key");
-        stopsAndResumes(() -> move(key, aside(key)), () -> move(aside(key), key));
+        stops(() -> move(key, aside(key)), () -> move(aside(key), key));
     }
 
     @Test
     void configurationThatIsNone() throws Exception {
         Path configuration = cluster.product().configuration();
         byte[] whole = Files.readAllBytes(configuration);
-        stopsAndResumes(
+        stops(
                 () -> Files.write(configuration, "cluster: [".getBytes(StandardCharsets.US_ASCII)),
                 () -> Files.write(configuration, whole));
     }
 
     @Test
+    @Order(Order.DEFAULT + 1)
     void missingSegmentThatTheRestoreNeeds() throws Exception {
         Path segment = cluster.lastSegment("local");
-        stopsOnTheWayAndResumes(() -> move(segment, aside(segment)), () -> move(aside(segment), segment));
+        stopsOnTheWay(() -> move(segment, aside(segment)), () -> move(aside(segment), segment));
     }
 
     @Test
+    @Order(Order.DEFAULT + 1)
     void segmentDamaged() throws Exception {
         Path segment = cluster.lastSegment("local");
         long middle = Files.size(segment) / 2;
-        stopsOnTheWayAndResumes(() -> Damage.flipByte(segment, middle), () -> Damage.flipByte(segment, middle));
+        stopsOnTheWay(() -> Damage.flipByte(segment, middle), () -> Damage.flipByte(segment, middle));
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void afterAllRepairs_theRecoveryEndsWithAllRows() throws Exception {
+        assertThat(cluster.recovered(restored)).isEqualTo(ledger.last().state());
     }
 
     /** For faults that affect the first archive-get: the server does not start. */
-    private void stopsAndResumes(Action broken, Action mended) throws Exception {
-        stopsAndResumes(
+    private void stops(Action broken, Action mended) throws Exception {
+        stops(
                 broken,
                 mended,
                 started -> assertThat(started.succeeded())
@@ -140,13 +152,12 @@ final class RecoveryStopsTest {
     }
 
     /** For faults that affect a later archive-get: the server can already answer queries, until recovery reaches the fault. */
-    private void stopsOnTheWayAndResumes(Action broken, Action mended) throws Exception {
-        stopsAndResumes(broken, mended, started -> {});
+    private void stopsOnTheWay(Action broken, Action mended) throws Exception {
+        stops(broken, mended, started -> {});
     }
 
-    private void stopsAndResumes(Action broken, Action mended, Consumer<Programs.Outcome> start) throws Exception {
-        attempts++;
-        PostgresServer restored = cluster.restore("restored-" + attempts, "--latest");
+    private void stops(Action broken, Action mended, Consumer<Programs.Outcome> start) throws Exception {
+        Files.deleteIfExists(cluster.directory().resolve("log/restored.log"));
         broken.perform();
         try {
             start.accept(restored.tryStart());
@@ -157,8 +168,6 @@ final class RecoveryStopsTest {
         } finally {
             mended.perform();
         }
-
-        assertThat(cluster.recovered(restored)).isEqualTo(ledger.last().state());
     }
 
     private Path jar(String prefix) throws IOException {
