@@ -60,6 +60,7 @@ nav:
       - Retention: operate/expiry.md
       - operate/receive.md
       - operate/repositories.md
+      - Findings: operate/findings.md
       - operate/notifications.md
       - operate/monitoring.md
       - operate/verify.md

@@ -406,3 +406,55 @@ tests:
         exp_samples:
           - { labels: '{instance="fires-scheduled"}', value: 1 }
           - { labels: '{instance="fires-by-hand"}', value: 1 }
+
+  - name: TidemarkKeyUnavailable
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="key-unavailable"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="key-unavailable"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkKeyUnavailable",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkWalGivenUp
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="wal-given-up"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="wal-given-up"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkWalGivenUp",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkRpoMissed
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="rpo-missed"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="rpo-missed"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkRpoMissed",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }
+
+  - name: TidemarkFinding
+    interval: 1m
+    input_series:
+      - series: 'tidemark_finding{instance="fires",cluster="c",name="rto-missed"}'
+        values: 1x15
+      - series: 'tidemark_finding{instance="quiet",cluster="c",name="rto-missed"}'
+        values: -1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TidemarkFinding",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{instance="fires"}', value: 1 }

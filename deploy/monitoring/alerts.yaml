@@ -327,3 +327,51 @@ groups:
             Nobody has renewed it. Without it no key is available, and archiving stops.
           action: >-
             `vault token renew`, or write a new token into its file. Is the agent well that renews it?
+
+      - alert: TidemarkKeyUnavailable
+        expr: tidemark_finding{name="key-unavailable"} > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A key of cluster {{ $labels.cluster }} cannot be fetched"
+          description: >-
+            Backups and restores need it, and a server with pg_tde does not start without its key.
+          action: >-
+            Restart no server with pg_tde now. `tidemark check` names the key server and the cause.
+
+      - alert: TidemarkWalGivenUp
+        expr: tidemark_finding{name="wal-given-up"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "WAL of cluster {{ $labels.cluster }} was given up"
+          description: >-
+            No commit since then can be restored.
+          action: >-
+            Run `tidemark backup` as soon as archiving works.
+
+      - alert: TidemarkRpoMissed
+        expr: tidemark_finding{name="rpo-missed"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} misses its RPO"
+          description: >-
+            A commit is older than the RPO, and no required repository has it.
+          action: >-
+            Run `tidemark check`. If archiving works, lower archive_timeout or stream the WAL.
+
+      - alert: TidemarkFinding
+        expr: tidemark_finding{name=~"rto-missed|repository-full|old-wal-missing|wal-old|wal-still-encrypted|wal-stored-twice|conflicting-wal|timeline-unreachable"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster {{ $labels.cluster }} has the finding {{ $labels.name }} {{ $labels.subject }}"
+          description: >-
+            This alert stands for the findings that have no alert of their own.
+          action: >-
+            `tidemark daemon status` shows the finding, and the command that helps.

@@ -118,4 +118,9 @@ public abstract class ForwardingStore implements ObjectStore {
     public String location() {
         return store.location();
     }
+
+    @Override
+    public Mono<DiskSpace> space() {
+        return store.space();
+    }
 }

@@ -187,6 +187,11 @@ public interface ObjectStore {
         return Mono.empty();
     }
 
+    /** Returns the space on the disk of this store; empty if the store does not tell it, as a bucket does not. */
+    default Mono<DiskSpace> space() {
+        return Mono.empty();
+    }
+
     /** Returns what this store can do, without I/O. */
     StoreCapabilities capabilities();
 

@@ -212,9 +212,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a command in a Java process of its own, which the test may watch or kill. */
     public Programs.Running start(String verb, String... arguments) {
-        // The script of WarmJava starts a process for a daemon too, and gives it the optimizing compiler.
-        Map<String, String> java = verb.equals("daemon") ? environment.warmJava() : environment.realJava();
-        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : java))
+        return product.with(programs.with(hasTestClock ? Map.of("WARM_JAVA_OFF", "yes") : environment.realJava()))
                 .start(verb, arguments);
     }
 
@@ -773,5 +771,13 @@ public final class Cluster implements AutoCloseable {
         buckets.put(repository, yaml);
         configure();
         return this;
+    }
+
+    /** Ends so many segments, each with a commit. */
+    public static void switchSegments(Connection session, int count) throws SQLException {
+        for (int i = 0; i < count; i++) {
+            execute(session, "SELECT txid_current()");
+            execute(session, "SELECT pg_switch_wal()");
+        }
     }
 }

@@ -55,7 +55,7 @@ public final class TestEnvironment {
     }
 
     /** Returns the variable with which the launcher of {@link #product} runs commands in a {@link WarmJava}. */
-    Map<String, String> warmJava() {
+    public Map<String, String> warmJava() {
         return Map.of("TIDEMARK_JAVA", warmJava.toString());
     }
 

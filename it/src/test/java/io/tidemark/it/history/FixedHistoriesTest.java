@@ -175,17 +175,22 @@ final class FixedHistoriesTest {
     }
 
     /** The last archived segment was archived after the target's time, but the commit is in the next one. */
+    private static void timeOfACommitThatIsNotArchivedIsRefused(History history) throws IOException, SQLException {
+        history.production().outage(Production.Outage.ARCHIVING);
+        Writes.transaction(history, 5);
+        Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
+        Writes.transaction(history, 5);
+        Accidents.endOutage(history);
+        CommitLedger.Commit last = history.ledger().head();
+        new Restores(history)
+                .copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
+    }
+
     @Test
-    void timeOfACommitThatIsNotArchived_isRefused_althoughEarlierWalWasArchivedLater() throws Exception {
+    void restoresThatWouldLoseRows_areRefused() throws Exception {
         histories.run(5, layout(Layout.Wal.PLAIN), history -> {
-            history.production().outage(Production.Outage.ARCHIVING);
-            Writes.transaction(history, 5);
-            Cluster.execute(history.production().session(), "SELECT pg_switch_wal()");
-            Writes.transaction(history, 5);
-            Accidents.endOutage(history);
-            CommitLedger.Commit last = history.ledger().head();
-            new Restores(history)
-                    .copy(new Target(List.of("--time", last.after().toString()), List.of(last), 1, promises -> false));
+            timeOfACommitThatIsNotArchivedIsRefused(history);
+            oneDatabaseIsNotRestoredOverProduction(history);
         });
     }
 
@@ -290,22 +295,18 @@ final class FixedHistoriesTest {
         });
     }
 
-    @Test
-    void oneDatabase_isNotRestoredOverProduction() throws Exception {
-        histories.run(3, layout(Layout.Wal.PLAIN), history -> {
-            Writes.database(history);
-            Backups.online(history);
-            history.production().stop();
-            for (List<String> how : List.of(delta(history), List.of("--in-place"))) {
-                List<String> words = History.words(List.of("restore"), "--database", "postgres");
-                words.addAll(how);
-                Programs.Outcome refused = history.tidemark(words);
-                assertThat(refused.exit()).isEqualTo(8);
-                assertThat(refused.errors())
-                        .contains("without the data of its other databases", "--empty-other-databases");
-            }
-            history.restart();
-        });
+    private static void oneDatabaseIsNotRestoredOverProduction(History history) throws IOException, SQLException {
+        Writes.database(history);
+        Backups.online(history);
+        history.production().stop();
+        for (List<String> how : List.of(delta(history), List.of("--in-place"))) {
+            List<String> words = History.words(List.of("restore"), "--database", "postgres");
+            words.addAll(how);
+            Programs.Outcome refused = history.tidemark(words);
+            assertThat(refused.exit()).isEqualTo(8);
+            assertThat(refused.errors()).contains("without the data of its other databases", "--empty-other-databases");
+        }
+        history.restart();
     }
 
     /** The restore runs in a container of its own, and sees neither the server's processes nor its shared memory. */

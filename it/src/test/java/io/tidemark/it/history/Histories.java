@@ -12,8 +12,14 @@ import java.util.SplittableRandom;
 final class Histories {
     private final TestEnvironment environment;
     private final S3Servers buckets;
+    private final Step.Action end;
 
     Histories(TestEnvironment environment, S3Servers buckets) {
+        this(environment, buckets, History::end);
+    }
+
+    Histories(TestEnvironment environment, S3Servers buckets, Step.Action end) {
+        this.end = end;
         this.environment = environment;
         this.buckets = buckets;
     }
@@ -31,7 +37,7 @@ final class Histories {
             try {
                 history.begin();
                 steps.run(history);
-                history.end();
+                end.run(history);
             } catch (Exception | AssertionError failure) {
                 System.out.printf(
                         "seed %d failed: %s%n%s%n%s%nthe last plan:%n%s%nthe log of production:%n%s%n",

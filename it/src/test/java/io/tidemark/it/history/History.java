@@ -66,9 +66,16 @@ final class History {
         archiveEverything();
         Backups.requireHolds(this);
         Rot.verify(this);
-        Verdicts.requireRestorable(this);
+        Verdicts.ofTheCommands(this);
         SegmentMetadata.requireComplete(this, "first");
         new Restores(this).copy(Target.latest(this));
+    }
+
+    /** Does the same, and asks a newly started daemon too. That takes as long as several steps. */
+    void endWithThePage() throws IOException, SQLException {
+        end();
+        archiveEverything();
+        Verdicts.requireRestorable(this);
     }
 
     private Step drawStep() {

@@ -20,9 +20,11 @@ final class HistoryTest {
     private static final int STEPS = 14;
 
     private final Histories histories;
+    private final Histories brief;
 
     HistoryTest(TestEnvironment environment, S3Servers buckets) {
-        histories = new Histories(environment, buckets);
+        histories = new Histories(environment, buckets, History::endWithThePage);
+        brief = new Histories(environment, buckets);
     }
 
     static LongStream seeds() {
@@ -43,19 +45,26 @@ final class HistoryTest {
                 history -> history.drawSteps(STEPS));
     }
 
-    static LongStream seedsOfOverlaps() {
+    static LongStream seedsOfLongSteps() {
         return AskedSeeds.or("1-" + Effort.scaled(2, 50));
     }
 
     /** The step takes as long as several others, so it has histories of its own. Every other one has a bucket, and with pg_tde a key server. */
     @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seedsOfOverlaps")
+    @MethodSource("seedsOfLongSteps")
     void failoverDuringOverlappingOutages_losesNoCommit(long seed) throws Exception {
         Layout drawn = Layout.drawn(Histories.random(seed));
-        histories.run(
-                seed, seed % 2 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), history -> {
-                    Overlaps.run(history);
-                    history.drawSteps(2);
-                });
+        brief.run(seed, seed % 2 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), history -> {
+            Overlaps.run(history);
+            history.drawSteps(2);
+        });
+    }
+
+    /** Every fifth history has a bucket, and with pg_tde a key server. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seedsOfLongSteps")
+    void gapsDamageAndOldCaches_letExpiryLoseNoMomentOfTheWindow(long seed) throws Exception {
+        Layout drawn = Layout.drawn(Histories.random(seed));
+        brief.run(seed, seed % 5 == 0 ? drawn.withServers() : drawn.beginningWith(15 + (int) (seed % 3)), Gaps::run);
     }
 }

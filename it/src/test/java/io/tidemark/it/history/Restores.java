@@ -98,6 +98,16 @@ final class Restores {
         return production.cluster().serverOn(name);
     }
 
+    /** Returns whether the plan of a copy is made. */
+    boolean plans(List<String> options) throws IOException {
+        Path directory = production.cluster().directory().resolve("planned");
+        return restored(
+                History.words(options, "--dry-run", "--to", directory.toString()),
+                new Target(options, List.of(), history.ledger().archivedTimeline(), any -> false),
+                List.of(directory),
+                this::elsewhere);
+    }
+
     private String elsewhere(String tablespace) {
         return production.cluster().directory().resolve(tablespace) + "-" + production.newName("mapped");
     }
@@ -233,7 +243,9 @@ final class Restores {
         if (isCopy) {
             awaitCleanEnd(history, target);
         }
-        boolean mustSucceed = Accidents.mayPromote(history) && target.promised().test(Promises.of(history, era));
+        boolean mustSucceed = !options.contains("--dry-run")
+                && Accidents.mayPromote(history)
+                && target.promised().test(Promises.of(history, era));
         boolean mayMeetAGap = isCopy && mayMeetAGap(history, target);
         List<String> words = new ArrayList<>(List.of("restore"));
         words.addAll(options);

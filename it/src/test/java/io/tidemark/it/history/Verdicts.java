@@ -32,6 +32,14 @@ final class Verdicts {
 
     /** Production has a backup, so every command must show the same window, which reaches the last commit. */
     static void requireRestorable(History history) throws IOException {
+        Promises.Window window = ofTheCommands(history);
+        if (history.production().layout().daemon()) {
+            requireWindow(DaemonView.of(history.production()), window);
+        }
+    }
+
+    /** Does the same without the page and the metrics. */
+    static Promises.Window ofTheCommands(History history) throws IOException {
         JsonObject info = json(history, "info");
         assertThat(info.get("productionProblem"))
                 .as("the problem that info shows")
@@ -63,9 +71,7 @@ final class Verdicts {
         assertThat(time(shown, 3))
                 .as("the end in check")
                 .isEqualTo(window.until().truncatedTo(ChronoUnit.SECONDS));
-        if (history.production().layout().daemon()) {
-            requireWindow(DaemonView.of(history.production()), window);
-        }
+        return window;
     }
 
     private static void requireWindow(DaemonView daemon, Promises.Window window) {

@@ -32,6 +32,7 @@ import io.tidemark.pipeline.tde.replay.KeyChanges;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -97,7 +98,12 @@ final class AgedRepository {
             span.names(SIZE, LogSpan.Order.OLDEST_FIRST)
                     .forEach(segment -> store.promised.add(
                             ObjectNames.segment(system, segment).value()));
-            MadeIndex.write(objects, system, span, this::log);
+            MadeIndex.write(
+                    objects,
+                    system,
+                    span,
+                    this::log,
+                    name -> new StoredObject(name, store.promisedBytes, Instant.EPOCH));
             if (part > 2) {
                 put(
                         ObjectNames.history(system, timeline),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The repository has the index of a very long log, but hardly any of its segments. So the questions can be answered only from
+ * The repository has the index of a very long log, but hardly any of its segments has content. So the questions can be answered only from
  * the index.
  */
 @ExtendWith(TestEnvironment.Provided.class)

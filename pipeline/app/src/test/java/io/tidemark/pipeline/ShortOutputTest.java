@@ -107,7 +107,7 @@ final class ShortOutputTest {
                 .startsWith("prod: WARN, recoverable ")
                 .contains("has received no WAL for 3 h", "BACKUP ");
         cluster.later(Duration.ofDays(4000));
-        assertThat(cluster.must("info").said()).contains("has received no backup for ");
+        assertThat(cluster.must("info").said()).contains("[backup-old]");
 
         cluster.later(Duration.ZERO);
         try (Stream<Path> files = Files.walk(directory.resolve("repository"))) {

@@ -3,6 +3,7 @@ package io.tidemark.sinks.local;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectBody;
 import io.tidemark.sinks.ObjectName;
@@ -11,6 +12,7 @@ import io.tidemark.sinks.PutOutcome;
 import io.tidemark.sinks.StoreCapabilities;
 import io.tidemark.sinks.StoreUnsuitable;
 import io.tidemark.sinks.StoredObject;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -179,6 +181,16 @@ public final class LocalDirectoryStore implements ObjectStore {
     @Override
     public Mono<Void> retain(ObjectName name, Instant until) {
         return Mono.empty();
+    }
+
+    @Override
+    public Mono<DiskSpace> space() {
+        return Mono.fromSupplier(() -> {
+                    File directory = root.path().toFile();
+                    return new DiskSpace(directory.getUsableSpace(), directory.getTotalSpace());
+                })
+                .filter(space -> space.totalBytes() > 0)
+                .subscribeOn(files);
     }
 
     @Override

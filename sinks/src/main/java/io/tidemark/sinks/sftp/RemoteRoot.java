@@ -4,6 +4,7 @@ import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.StoreException;
 import io.tidemark.sinks.StoreFull;
 import io.tidemark.sinks.StoreUnavailable;
@@ -213,6 +214,18 @@ record RemoteRoot(SftpChannel channel, String server, String path) {
                                                 + ": no space is left on the server's disk\nHINT: make room there",
                                         null)
                                 : failure(answer, attempt, where)));
+    }
+
+    /** Empty if the server does not tell it. */
+    Mono<DiskSpace> space() {
+        return !channel.has(Request.FREE_SPACE)
+                ? Mono.empty()
+                : channel.ask(Request.freeSpace(path))
+                        .ofType(Answer.Extended.class)
+                        .map(numbers -> numbers.bytes().asLongBuffer())
+                        .filter(field -> field.remaining() >= 8)
+                        .map(field -> new DiskSpace(field.get(4) * field.get(1), field.get(2) * field.get(1)))
+                        .filter(space -> space.freeBytes() >= 0 && space.totalBytes() > 0);
     }
 
     /** The numbers are those of statvfs(3), with eight bytes each. Some file systems refuse to write before their last block is used. */

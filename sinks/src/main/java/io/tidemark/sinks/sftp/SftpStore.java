@@ -5,6 +5,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import io.netty.buffer.ByteBuf;
 import io.tidemark.sinks.ByteRange;
 import io.tidemark.sinks.DamagedObject;
+import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.InvalidName;
 import io.tidemark.sinks.Leftover;
 import io.tidemark.sinks.ObjectBody;
@@ -180,6 +181,11 @@ final class SftpStore implements ObjectStore {
     @Override
     public Mono<Void> retain(ObjectName name, Instant until) {
         return Mono.empty();
+    }
+
+    @Override
+    public Mono<DiskSpace> space() {
+        return inRoot(RemoteRoot::space).singleOrEmpty();
     }
 
     @Override

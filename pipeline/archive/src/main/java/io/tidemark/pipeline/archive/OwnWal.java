@@ -32,10 +32,14 @@ final class OwnWal {
 
     /** @param patience how long to wait for the principal key of pg_tde */
     OwnWal(ArchiveQuestions questions, Duration patience) {
-        this.origin = questions.origin();
-        this.server = questions.server();
+        this(questions.origin(), questions.server(), patience, questions.files());
+    }
+
+    OwnWal(Origin origin, ServerKeys server, Duration patience, Scheduler files) {
+        this.origin = origin;
+        this.server = server;
         this.patience = patience;
-        this.files = questions.files();
+        this.files = files;
     }
 
     /** Emits the file of a segment; empty if the server has none. */

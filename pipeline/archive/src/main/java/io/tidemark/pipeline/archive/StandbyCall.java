@@ -50,7 +50,14 @@ final class StandbyCall {
         Mono<Void> write(FoundFile found, Duration keyLimit);
     }
 
-    private StandbyCall(ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks, boolean isLastStep) throws IOException { this.questions = questions;
+    private StandbyCall(
+            ArchiveQuestions questions,
+            FetchRequest request,
+            Mono<Lsn> received,
+            @Nullable TimeMarks marks,
+            boolean isLastStep)
+            throws IOException {
+        this.questions = questions;
         this.origin = questions.origin();
         this.request = request;
         this.received = received;
@@ -59,8 +66,7 @@ final class StandbyCall {
         this.sawPromoteFile = origin.hasPromoteFile();
         this.streaming = marks == null
                 ? null
-                : StreamingStandby.begin(questions, request, marks, isLastStep)
-                        .orElse(null);
+                : StreamingStandby.begin(questions, request, marks, isLastStep).orElse(null);
     }
 
     /**
@@ -73,7 +79,9 @@ final class StandbyCall {
             ArchiveQuestions questions, FetchRequest request, Mono<Lsn> received, @Nullable TimeMarks marks)
             throws IOException {
         boolean isLastStep = PromotionVerdict.isLastStep(questions.origin(), request.file());
-return isLastStep || questions.origin().isStandby() ? Optional.of(new StandbyCall(questions, request, received, marks, isLastStep)): Optional.empty();
+        return isLastStep || questions.origin().isStandby()
+                ? Optional.of(new StandbyCall(questions, request, received, marks, isLastStep))
+                : Optional.empty();
     }
 
     /** Emits the answer. It is a doubt only if a promotion is refused. Blocks for a moment. */

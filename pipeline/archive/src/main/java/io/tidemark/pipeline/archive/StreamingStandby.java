@@ -59,19 +59,24 @@ final class StreamingStandby {
 
         this.request = request;
         this.marks = marks;
-        this.isLastStep = isLastStep; this.files = questions.files(); this.events = questions.events(); this.server = questions.origin().directory().toRealPath().toString();
+        this.isLastStep = isLastStep;
+        this.files = questions.files();
+        this.events = questions.events();
+        this.server = questions.origin().directory().toRealPath().toString();
         this.started = started;
     }
 
     /** Begins a call, and notes whether the server has streamed until now. Empty if the server does not run. Blocks. */
     static Optional<StreamingStandby> begin(
-            ArchiveQuestions questions, FetchRequest request, TimeMarks marks, boolean isLastStep) throws IOException { Origin origin = questions.origin();
+            ArchiveQuestions questions, FetchRequest request, TimeMarks marks, boolean isLastStep) throws IOException {
+        Origin origin = questions.origin();
         StreamingSigns signs = new StreamingSigns(origin.directory());
         Optional<Instant> started = signs.serverStart();
         if (started.isEmpty()) {
             return Optional.empty();
         }
-        StreamingStandby standby = new StreamingStandby(questions, request, marks, started.get(), isLastStep); if (isLastStep) {
+        StreamingStandby standby = new StreamingStandby(questions, request, marks, started.get(), isLastStep);
+        if (isLastStep) {
             // The newest segment is the new timeline's, and no sign of a stream. The store gets one more full chance.
             return Optional.of(standby);
         }

@@ -1,9 +1,12 @@
 package io.tidemark.pipeline.archive;
 
+import static io.tidemark.pipeline.control.Await.sequential;
+
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.archive.Answer.Doubt;
 import io.tidemark.pipeline.archive.request.FetchRequest;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.config.ArchiveGetSettings;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.PostgresFailed;
@@ -12,7 +15,12 @@ import io.tidemark.pipeline.keys.TimeMarks;
 import io.tidemark.pipeline.stage.DurableFile.Admission;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -45,7 +53,8 @@ public final class WalFetcher {
 
     private final Delivery delivery;
 
-    private final Mono<Lsn> received; private final @Nullable TimeMarks marks;
+    private final Mono<Lsn> received;
+    private final @Nullable TimeMarks marks;
 
     /**
      * @param repositories to ask, in this order; at least one
@@ -72,10 +81,21 @@ public final class WalFetcher {
         this.settings = settings;
         this.files = files;
 
-        this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events); this.received = Mono.empty(); this.marks = null; }
+        this.delivery = new Delivery(origin, server, settings.deadline(), files, random, events);
+        this.received = Mono.empty();
+        this.marks = null;
+    }
 
-private WalFetcher(WalFetcher other, Mono<Lsn> received, @Nullable TimeMarks marks) {
-this.questions = other.questions; this.origin = other.origin; this.server = other.server; this.settings = other.settings; this.files = other.files; this.delivery = other.delivery; this.received = received; this.marks = marks; }
+    private WalFetcher(WalFetcher other, Mono<Lsn> received, @Nullable TimeMarks marks) {
+        this.questions = other.questions;
+        this.origin = other.origin;
+        this.server = other.server;
+        this.settings = other.settings;
+        this.files = other.files;
+        this.delivery = other.delivery;
+        this.received = received;
+        this.marks = marks;
+    }
 
     /**
      * Returns the answer of the repositories. A failure of a repository is an answer too, {@link Answer.InDoubt}. A cancelled
@@ -185,6 +205,20 @@ this.questions = other.questions; this.origin = other.origin; this.server = othe
      */
     public WalFetcher forStandby(Mono<Lsn> received, @Nullable TimeMarks marks) {
         return new WalFetcher(this, received, marks);
+    }
+
+    /**
+     * Emits how old the oldest commit is that none of the repositories could restore; zero if there is none. Empty on a standby, which may lack commits.
+     *
+     * @param windows by the names of the repositories that could be read lately
+     */
+    public Mono<Duration> oldestUnstored(Map<String, RecoveryWindow> windows, Instant now) {
+        Map<ConfiguredRepository, Optional<RecoveryWindow>> all = new HashMap<>();
+        questions.repositories().forEach(one -> all.put(one, Optional.ofNullable(windows.get(one.name()))));
+        return origin.isStandby()
+                ? Mono.empty()
+                : sequential(() -> Duration.between(
+                        new UnstoredCommits(origin, server, files).oldest(all).orElse(now), now));
     }
 
     /** Emits the call if the server is a standby, or is just ending its recovery. */

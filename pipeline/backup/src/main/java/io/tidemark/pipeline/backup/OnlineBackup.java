@@ -1,7 +1,6 @@
 package io.tidemark.pipeline.backup;
 
 import static io.tidemark.pipeline.control.Await.sequential;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
@@ -33,6 +32,7 @@ import io.tidemark.pipeline.backup.server.ConfigurationSearch;
 import io.tidemark.pipeline.backup.server.FoundConfiguration;
 import io.tidemark.pipeline.backup.server.HostFiles;
 import io.tidemark.pipeline.backup.tde.TdeSummary;
+import io.tidemark.pipeline.backup.wal.SoundRecords;
 import io.tidemark.pipeline.backup.wal.WalArrival;
 import io.tidemark.pipeline.backup.wal.WalOfBackup;
 import io.tidemark.pipeline.backup.wal.WalOwnership;
@@ -40,7 +40,6 @@ import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.config.BackupDefaults;
-import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.failure.DeadlinePassed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
@@ -358,6 +357,7 @@ public final class OnlineBackup {
                     .doOnNext(late -> late.forEach(target ->
                             targets.drop(target, new DeadlinePassed("the backup's WAL did not arrive in time"))))
                     .then(Mono.defer(this::requireOwnWal))
+                    .then(targets.require(new SoundRecords(header, span)::requireIn))
                     .then(Mono.defer(this::judgeTornPages));
         }
 
@@ -375,12 +375,7 @@ public final class OnlineBackup {
                     reading.wal().last(),
                     reading.begun().start(),
                     reading.ended().stop());
-            return Flux.fromIterable(run.targets().remaining())
-                    .transform(inTurn(target -> own.requireIn(target)
-                            .onErrorResume(
-                                    why -> target.requirement() == Requirement.OPTIONAL,
-                                    why -> Mono.fromRunnable(() -> run.targets().drop(target, why)))))
-                    .then();
+            return run.targets().require(own::requireIn);
         }
 
         /**

@@ -52,7 +52,7 @@ public record ClusterHints(String options) {
         private static final String OF_ONE_CLUSTER =
                 "setup|init|archive-push|receive|backup|restore|extract|info|timeline"
                         + "|check|verify|rehearse|expire|copy|repair|patroni (?:replica|bootstrap)"
-                        + "|wal (?:find|gaps|inspect|convert)|keys (?:status|audit|recipients|rotate|prune)";
+                        + "|wal (?:find|gaps|inspect|convert|give-up)|keys (?:status|audit|recipients|rotate|prune)";
 
         /** Some of our own messages say {@code run 'tidemark backup'}. */
         private static final String QUOTED = "\"[^\"\\n]*\"|(?<![\\p{L}\\p{N}\"]|[Rr]un |then )'[^'\\n]*'";

@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.server.ServerAccess;
 import io.tidemark.pipeline.config.ClusterSettings;
@@ -25,9 +26,16 @@ public record ClusterState(ClusterSettings cluster, ServerAccess access, Mono<Se
                 .switchIfEmpty(walDirectory().map(WalDirectory::waiting));
     }
 
-    /** Returns the free space on the file system of pg_wal; empty if it is not on this host. */
-    public Mono<Long> freeForWal() {
-        return walDirectory().map(WalDirectory::freeBytes);
+    /** Emits what the server and this host show of pg_wal. */
+    public Mono<Observation.Wal> wal() {
+        return Mono.zip(
+                        walDirectory().singleOptional(),
+                        waiting().singleOptional(),
+                        server.onErrorComplete().map(ServerState::archiver).singleOptional())
+                .map(seen -> new Observation.Wal(
+                        seen.getT1().orElse(null),
+                        seen.getT2().orElse(null),
+                        seen.getT3().orElse(null)));
     }
 
     private Mono<WalDirectory> walDirectory() {

@@ -3,9 +3,16 @@ package io.tidemark.pipeline.check;
 import static io.tidemark.pipeline.control.Await.awaitList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
+import io.tidemark.pipeline.check.store.CheckedRepository;
+import io.tidemark.pipeline.check.store.Fixture;
+import io.tidemark.pipeline.config.ClusterSettings;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -24,5 +31,27 @@ public final class Probing {
         List<Finding> all = findings(name, probe);
         assertThat(all).hasSize(1);
         return all.get(0);
+    }
+
+    /** Returns what check says about the content of repositories, in the lines of one name. */
+    public static List<Finding> health(
+            String line, ClusterSettings cluster, Instant now, CheckedRepository... repositories) {
+        return findings(
+                        "restore",
+                        new HealthProbe(
+                                cluster,
+                                Mono.just(LocalSystem.running(Fixture.SYSTEM, 17)),
+                                Mono.empty(),
+                                List.of(repositories),
+                                any -> Mono.empty(),
+                                Mono.never(),
+                                Clock.fixed(now, ZoneOffset.UTC)))
+                .stream()
+                .filter(finding -> finding.probe().equals(line))
+                .toList();
+    }
+
+    public static List<Finding> health(String line, CheckedRepository... repositories) {
+        return health(line, new ClusterSettings("prod", null, null, null, null), Instant.EPOCH, repositories);
     }
 }

@@ -5,8 +5,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Remembers which captures of pg_tde's key files this host has found durable in which repositories, so that archive-push need
- * not ask again. If the memory is lost, it costs one request. If it is wrong, one capture is missing, whose content the next
- * capture has too. No method ever fails.
+ * not ask again. If the memory is lost, it costs one request. Somebody may have emptied the repository, so it
+ * counts for an hour, and only until the next backup on this host. No method ever fails.
  */
 public interface CaptureMemory {
     /** Whether the object was found or stored in the repository with this marker. */

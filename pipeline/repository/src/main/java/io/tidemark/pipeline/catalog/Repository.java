@@ -1,11 +1,15 @@
 package io.tidemark.pipeline.catalog;
 
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+
 import io.tidemark.crypto.keyset.KeysetDerivations;
 import io.tidemark.crypto.keyset.SealingKeyset;
 import io.tidemark.pipeline.catalog.sealed.Keyring;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.sinks.DiskSpace;
 import io.tidemark.sinks.ObjectStore;
+import io.tidemark.sinks.StoreException;
 
 /**
  * An opened repository: the root of one cluster in one store. Its marker has been read, and a keyset has been opened with the
@@ -51,6 +55,13 @@ public final class Repository implements AutoCloseable {
 
     public ObjectStore store() {
         return store;
+    }
+
+    /** Asks how much space its disk has left; -1 if that is not known. Waits. */
+    public long freeBytes() {
+        return awaitOptional(store.space().onErrorComplete(StoreException.class))
+                .map(DiskSpace::freeBytes)
+                .orElse(-1L);
     }
 
     public RepositoryMarker marker() {

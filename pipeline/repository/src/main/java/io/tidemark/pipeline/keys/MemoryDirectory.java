@@ -38,7 +38,7 @@ import reactor.core.scheduler.Scheduler;
  * <li>{@code <cluster uuid>-<digest of the repository's place>.<generation>}: the highest number counts. The file's time is
  * that of the last listing.
  * <li>{@code <repository id>.system.<system identifier>}: the repository accepts WAL of this server.
- * <li>{@code <repository id>.<name of the capture, with dots for slashes>}: this capture of key files is stored.
+ * <li>{@code <repository id>.<name of the capture, with dots for slashes>}: this capture of key files was there at the file's time.
  * <li>{@code away.<system identifier>.<node>}: the principal key is out of reach since the file's time.
  * <li>{@code away-<digest of the repository's place>.<number of failures>}: the repository failed last at the file's time.
  * <li>{@code mark-<digest of a subject>}: one of the {@link TimeMarks}.
@@ -88,7 +88,7 @@ public final class MemoryDirectory
 
     @Override
     public Mono<Boolean> knows(RepositoryMarker root, CatalogName capture) {
-        return Mono.fromCallable(() -> Files.exists(capture(root, capture), LinkOption.NOFOLLOW_LINKS))
+        return Mono.fromCallable(() -> isYoung(capture(root, capture), TimeUnit.HOURS.toMillis(1)))
                 .subscribeOn(files);
     }
 
@@ -221,10 +221,18 @@ public final class MemoryDirectory
                 root.repository() + "." + capture.objectName().value().replace('/', '.'));
     }
 
+    /** Makes archive-push look for the captures in a repository again. Blocks. */
+    public void forgetCaptures(RepositoryMarker root) {
+        forgetAllBut("", root.repository() + ".*.tde");
+    }
+
     private void forgetOthers(Path file) {
         String name = file.getFileName().toString();
-        String ofNode = name.substring(0, name.lastIndexOf('.') + 1);
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, ofNode + "*")) {
+        forgetAllBut(name, name.substring(0, name.lastIndexOf('.') + 1));
+    }
+
+    private void forgetAllBut(String name, String prefix) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, prefix + "*")) {
             for (Path other : found) {
                 if (!other.getFileName().toString().equals(name)) {
                     Files.deleteIfExists(other);

@@ -2,7 +2,6 @@ package io.tidemark.pipeline.cli.check;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
-import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
@@ -91,7 +90,9 @@ public final class CheckCommand implements Verb {
     }
 
     private boolean isPrinted(Finding finding) {
-        return !json && !nagios && (verbose || dryRun || needsAPerson(finding) || isAdviceForAll(finding));
+        return !json
+                && !nagios
+                && (verbose || dryRun || finding.needsAPerson() || finding.leavesDoubt() || isAdviceForAll(finding));
     }
 
     /** Runs the check as a step of another command. It prints only what needs a person, and passes over findings that this command expects. */
@@ -122,7 +123,7 @@ public final class CheckCommand implements Verb {
                             findings.add(finding);
                             if (isPrinted(finding)) {
                                 PrintStream lines =
-                                        lines(context, needsAPerson(finding) ? Weight.NEEDS_A_PERSON : Weight.GOOD);
+                                        lines(context, finding.needsAPerson() ? Weight.NEEDS_A_PERSON : Weight.GOOD);
                                 CheckReport.lines(finding, context.console().reportIsColoured())
                                         .forEach(lines::println);
                             }
@@ -166,10 +167,6 @@ public final class CheckCommand implements Verb {
     private static boolean isAdviceForAll(Finding finding) {
         Advice advice = finding.advice();
         return advice != null && !advice.isVerbose();
-    }
-
-    private static boolean needsAPerson(Finding finding) {
-        return finding.verdict() == Verdict.WARN || finding.verdict() == Verdict.FAIL;
     }
 
     /** Returns the archive_command that leads to the configuration of a context. */

@@ -46,7 +46,9 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
         lines.add((coloured ? (advice == null ? colour(finding.verdict()) : CYAN) + verdict + "\033[0m" : verdict)
                 + String.format(Locale.ROOT, "  %-" + PROBE_WIDTH + "s ", finding.probe())
                 + Printable.of(finding.text())
-                + (advice == null ? "" : " [" + advice + "]"));
+                + (advice != null || finding.concern() != null && finding.verdict() != Verdict.OK
+                        ? " [" + finding.name() + "]"
+                        : ""));
         if (finding.hint() != null) {
             lines.add(" ".repeat(9) + "HINT: " + Printable.of(finding.hint()));
         }
@@ -70,7 +72,7 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
 
     /** Returns the last line of the text, such as {@code prod: OK (26 OK, 0 WARN, 0 FAIL, 2 SKIPPED in 3.2 s)}. */
     String verdict() {
-        return cluster + ": " + status() + " (" + summary() + ")";
+        return cluster + ": " + Finding.status(findings) + " (" + summary() + ")";
     }
 
     private String seconds() {
@@ -108,7 +110,9 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
                         one.hint(),
                         one.advice() == null ? null : one.advice().toString(),
                         one.figures().isEmpty() ? null : new TreeMap<>(one.figures()),
-                        one.verdict() == Verdict.FAIL ? code(one).number() : null))
+                        one.verdict() == Verdict.FAIL ? code(one).number() : null,
+                        one.name(),
+                        one.subject().isEmpty() ? null : one.subject()))
                 .toList();
         return Json.of(
                 new Result(cluster, status(), worst().number(), dryRun, took.toMillis() / 1000.0, counts, lines));
@@ -132,7 +136,9 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
             @Json.IfPresent @Nullable String hint,
             @Json.IfPresent @Nullable String advice,
             @Json.IfPresent @Nullable Map<String, Long> figures,
-            @Json.IfPresent @Nullable Integer exitCode) {}
+            @Json.IfPresent @Nullable Integer exitCode,
+            String name,
+            @Json.IfPresent @Nullable String subject) {}
 
     private Verdict status() {
         if (count(Verdict.FAIL) > 0) {
@@ -145,7 +151,12 @@ record CheckReport(String cluster, List<Finding> findings, Duration took, Durati
     String nagiosLine() {
         Verdict status = status();
         String text = switch (status) {
-            case OK, SKIPPED -> count(Verdict.OK) + " checks of cluster " + cluster;
+            case OK, SKIPPED ->
+                count(Verdict.OK) + " checks of cluster " + cluster
+                        + findings.stream()
+                                .filter(Finding::leavesDoubt)
+                                .map(one -> "; skipped: " + one.text())
+                                .collect(Collectors.joining());
             case WARN, FAIL -> named(status);
         };
         return "TIDEMARK " + nagiosWord(status) + " - " + forNagios(text)

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.cli.info;
 
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.command.Verb;
 import io.tidemark.pipeline.cli.keys.KeysAuditText;
@@ -28,8 +29,8 @@ import picocli.CommandLine.Parameters;
         name = "info",
         header = "Shows the recovery window, the backups and any problems.",
         description =
-                "Shows the status, the recovery window, sizes, restore points and backups of each repository. It warns if no"
-                        + " WAL was archived for an hour, or if a backup is overdue. With a label, it shows one backup.",
+                "Shows the status, the recovery window, sizes, restore points and backups of each repository. It lists the"
+                        + " findings of check that need no connection to the server. With a label, it shows one backup.",
         footer = {"tidemark info", "tidemark info --json", "tidemark info 20261122T150000Z-0a1b2c"})
 public final class InfoCommand implements Verb {
     @Parameters(index = "0", arity = "0..1", paramLabel = "BACKUP", description = "The label of one backup.")
@@ -69,14 +70,15 @@ public final class InfoCommand implements Verb {
         List<Answer<Contents>> answers =
                 operation.contents(json ? InfoOperation.Keys.AUDITED : InfoOperation.Keys.LEFT_OUT);
         InfoText text = new InfoText(answers);
+        Instant now = context.asOf().orElseGet(context.clock()::instant);
+        List<Finding> findings = operation.findings(answers, now);
         if (json) {
-            answers.forEach(answer -> out.println(Json.of(InfoReport.of(answer, text.lags(answer)))));
+            answers.forEach(answer -> out.println(Json.of(InfoReport.of(answer, text.lags(answer), findings))));
         } else {
-            Instant now = context.asOf().orElseGet(context.clock()::instant);
-            InfoHealth health = new InfoHealth(operation.cluster(), answers, text::lags, now);
-            health.lines().forEach(out::println);
+            InfoStatus status = new InfoStatus(operation.cluster().name(), answers, findings, now);
+            status.lines().forEach(out::println);
             PrintStream verbatim = context.console().verbatim().text();
-            for (String line : verbose || health.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
+            for (String line : verbose || status.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
                 (InfoText.hasUsersText(line) ? verbatim : out).println(line);
             }
         }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The short form of {@code info}: sizes and a table of backups. It is for repositories in which {@link InfoHealth} has found nothing unusual, so
+ * The short form of {@code info}: sizes and a table of backups. It is for repositories in which {@link InfoStatus} has found nothing unusual, so
  * each has one system, which can be restored.
  */
 final class InfoOverview {
@@ -33,7 +33,8 @@ final class InfoOverview {
     static List<String> lines(List<Answer<Contents>> answers) {
         List<String> lines = new ArrayList<>();
         boolean windowsDiffer = answers.stream()
-                        .map(answer -> InfoHealth.window(moments(answer)))
+                        .map(answer ->
+                                InfoStatus.window(requireNonNull(moments(answer).span())))
                         .distinct()
                         .count()
                 > 1;
@@ -43,7 +44,8 @@ final class InfoOverview {
             lines.add("");
             lines.add("repository \"" + answer.repository().name() + "\"  " + Printable.of(answer.location()));
             if (windowsDiffer) {
-                lines.add("  recovery    " + InfoHealth.window(moments(answer)));
+                lines.add("  recovery    "
+                        + InfoStatus.window(requireNonNull(moments(answer).span())));
             }
             lines.add("  size        " + size(system, contents.packs().get(system.system())));
             InfoText.add(lines, contents.rehearsals());
@@ -84,7 +86,7 @@ final class InfoOverview {
             if (backup.state() != State.REMOVED && backup.state() != State.ABANDONED) {
                 table.row(
                         backup.label().value(),
-                        header == null ? "" : InfoHealth.time(header.stop().time()),
+                        header == null ? "" : InfoStatus.time(header.stop().time()),
                         header == null ? "" : Long.toString(header.timeline().number()),
                         Amounts.size(backup.storedBytes()),
                         Stream.of(note(backup), Printable.of(notes.getOrDefault(backup.label(), "")))

@@ -17,11 +17,13 @@ import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.AuditReport;
 import io.tidemark.pipeline.engine.operation.report.Answer;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation;
 import io.tidemark.pipeline.engine.operation.report.InfoOperation.Contents;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.inspect.find.LogEvent;
 import io.tidemark.pipeline.inspect.find.Recoverable;
 import io.tidemark.pipeline.inspect.keys.AuditedSystem;
@@ -37,7 +39,8 @@ record InfoReport(
         String location,
         boolean required,
         @Json.Inline @Nullable Failed failed,
-        @Json.Inline @Nullable Read read) {
+        @Json.Inline @Nullable Read read,
+        List<Finding.Shown> findings) {
     record Failed(String error, int exitCode) {}
 
     record Read(
@@ -50,7 +53,7 @@ record InfoReport(
             @Nullable Rehearsal lastPassedRehearsal,
             @Json.IfPresent @Nullable String productionProblem) {}
 
-    static InfoReport of(Answer<Contents> answer, List<String> lags) {
+    static InfoReport of(Answer<Contents> answer, List<String> lags, List<Finding> findings) {
         RuntimeException failure = answer.failure();
         Contents contents = answer.result();
         return new InfoReport(
@@ -74,7 +77,12 @@ record InfoReport(
                                 lags,
                                 contents.rehearsals().last(),
                                 contents.rehearsals().lastPassed(),
-                                contents.production().problem().orElse(null)));
+                                contents.production().problem().orElse(null)),
+                findings.stream()
+                        .filter(one -> one.subject().isEmpty()
+                                || one.subject().equals(answer.repository().name()))
+                        .map(one -> one.shown(ClusterHints.NONE))
+                        .toList());
     }
 
     /** @param notKnown what could not be found out about pg_tde's keys; null if they are not used */

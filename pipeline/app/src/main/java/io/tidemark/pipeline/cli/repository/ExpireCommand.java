@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code expire}: removes what no rule of the retention policy keeps, after a grace time. */
 @Command(
@@ -36,14 +37,24 @@ import picocli.CommandLine.Option;
                 "Removes the backups and the WAL that no rule of cluster.<name>.retention keeps, and says why each backup"
                         + " stays or goes. Expired backups and WAL are kept for the grace period (retention.grace), and can be brought"
                         + " back until it ends. A repository may have rules of its own, repository.<name>.retention. Without a rule"
-                        + " nothing is ever deleted. Needs the permission to delete; objects that the store refuses to delete are listed.",
+                        + " only a label removes a backup. Needs the permission to delete; objects that the store refuses to delete are listed.",
         footer = {
             "tidemark expire --dry-run          shows the plan, and changes nothing",
+            "tidemark expire LABEL              expires this backup only",
             "tidemark expire --undo LABEL       brings an expired backup back, and holds it",
             "tidemark expire --hold LABEL       keeps a backup until it is released",
             "tidemark expire --release LABEL    ends the hold",
         })
 public final class ExpireCommand implements Verb {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "LABEL",
+            description =
+                    "Expire only this backup, whatever the keep rules say. A hold, the window, the last sound backup and the grace period still count.")
+    @Nullable
+    String unwanted;
+
     @Option(names = "--repository", paramLabel = "NAME", description = "Only this repository; may be repeated.")
     List<String> chosen = List.of();
 
@@ -84,33 +95,82 @@ public final class ExpireCommand implements Verb {
         if (labels.size() > 1 || dryRun && !labels.isEmpty()) {
             throw new UsageError("--dry-run, --undo, --hold and --release exclude each other");
         }
+        if (unwanted != null && !labels.isEmpty()) {
+            throw new UsageError("a label to expire excludes --undo, --hold and --release");
+        }
         ExpireOperation expire = new ExpireOperation(context, context.cluster());
         List<RepositorySettings> repositories = context.configuration().repositories(chosen);
         if (!labels.isEmpty()) {
             return hold(context, expire, repositories, label(labels.get(0)));
         }
-        List<RepositorySettings> ruled = repositories.stream()
-                .filter(repository -> expire.isSet(repository.name()))
-                .toList();
-        if (ruled.isEmpty()) {
+        RunMode mode = dryRun ? RunMode.DRY_RUN : RunMode.APPLY;
+        List<ExpiryReport> reports = new ArrayList<>();
+        Consumer<ExpiryReport> print = report -> {
+            if (unwanted == null
+                    || !report.backups().isEmpty()
+                    || !report.problems().isEmpty()) {
+                reports.add(report);
+                print(
+                        context,
+                        report,
+                        ExpireText.lines(report),
+                        !report.problems().isEmpty() || report.refusedCount() > 0);
+            }
+        };
+        if (unwanted == null) {
+            applyRules(context, expire, repositories, mode, print);
+            return told(reports);
+        }
+        expire.run(repositories, label(unwanted), mode, print);
+        requireExpired(reports, label(unwanted));
+        return told(reports);
+    }
+
+    private static void requireExpired(List<ExpiryReport> reports, BackupLabel label) {
+        if (reports.isEmpty()) {
+            throw new UsageError(
+                    "no repository has a complete backup " + label,
+                    "`tidemark info` lists them; `tidemark repair` removes an interrupted one");
+        }
+        for (ExpiryReport report : reports) {
+            for (ExpiryReport.Outcome backup : report.backups()) {
+                if (backup.fate() == ExpiryReport.Fate.KEPT || backup.fate() == ExpiryReport.Fate.BROUGHT_BACK) {
+                    throw new RefusedForSafety(
+                            "backup " + label + " stays in repository \"" + report.repository() + "\": "
+                                    + backup.reasons().get(0),
+                            "`tidemark backup` takes a newer one, and `tidemark expire --release " + label
+                                    + "` ends a hold");
+                }
+            }
+        }
+    }
+
+    private static void applyRules(
+            CommandContext context,
+            ExpireOperation expire,
+            List<RepositorySettings> repositories,
+            RunMode mode,
+            Consumer<ExpiryReport> print) {
+        List<RepositorySettings> ruled = new ArrayList<>();
+        List<RepositorySettings> untouched = new ArrayList<>();
+        for (RepositorySettings repository : repositories) {
+            if (expire.isSet(repository.name())) {
+                ruled.add(repository);
+            } else {
+                expire.runWithoutRules(repository, mode).ifPresentOrElse(print, () -> untouched.add(repository));
+            }
+        }
+        if (untouched.size() == repositories.size()) {
             context.console()
                     .err()
                     .println("cluster " + context.cluster().name()
                             + " has no retention rule, so nothing is deleted\nHINT: set cluster."
                             + context.cluster().name() + ".retention.keep-last, keep-daily, … or window");
-            return ExitCode.DONE;
+            return;
         }
-        repositories.stream()
-                .filter(repository -> !ruled.contains(repository))
-                .forEach(repository -> context.console()
-                        .remark("no rule applies to repository \"" + repository.name()
-                                + "\", so nothing is deleted there"));
-        List<ExpiryReport> reports = new ArrayList<>();
-        expire.run(ruled, dryRun ? RunMode.DRY_RUN : RunMode.APPLY, report -> {
-            reports.add(report);
-            print(context, report, ExpireText.lines(report), !report.problems().isEmpty() || report.refusedCount() > 0);
-        });
-        return told(reports);
+        untouched.forEach(repository -> context.console()
+                .remark("no rule applies to repository \"" + repository.name() + "\", so nothing is deleted there"));
+        expire.run(ruled, null, mode, print);
     }
 
     private static BackupLabel label(String text) {

@@ -123,7 +123,7 @@ public final class PatroniCommand {
                     return restore.run(context);
                 } catch (KeysFailed away) {
                     // If its method fails, Patroni deletes the directory.
-// An old leader would then lose the WAL that only it has.
+                    // An old leader would then lose the WAL that only it has.
                     if (!away.isTransient()
                             || !OldDirectory.hasKeysOfPgTde(
                                     context.workingDirectory().resolve(common.directory))

@@ -15,6 +15,7 @@ import io.tidemark.pipeline.cli.check.ServiceProbe;
 import io.tidemark.pipeline.cli.command.ExitCode;
 import io.tidemark.pipeline.cli.keys.RecoverySheet;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.EffectiveConfiguration;
 import io.tidemark.pipeline.config.ProxySettings;
 import io.tidemark.pipeline.config.ReceiveRules;
@@ -312,7 +313,9 @@ final class SetupSteps {
                 .runBriefly(
                         context,
                         finding -> finding.probe().equals("schedule")
-                                || !hasBackup && finding.probe().equals("restore"));
+                                || !hasBackup
+                                        && (finding.probe().equals("restore")
+                                                || finding.concern() == Concern.WAL_GIVEN_UP));
         if (checked != ExitCode.DONE) {
             line("next", "fix what has failed, and run " + command("setup") + " again");
             return checked;

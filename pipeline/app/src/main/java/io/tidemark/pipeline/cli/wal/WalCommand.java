@@ -14,7 +14,13 @@ import picocli.CommandLine.Command;
         description =
                 "Finds events in the archived WAL, lists missing segments, shows records, and decrypts segments that were"
                         + " stored while pg_tde's key was not available.",
-        subcommands = {WalFindCommand.class, WalGapsCommand.class, WalInspectCommand.class, WalConvertCommand.class})
+        subcommands = {
+            WalFindCommand.class,
+            WalGapsCommand.class,
+            WalInspectCommand.class,
+            WalConvertCommand.class,
+            WalGiveUpCommand.class
+        })
 public final class WalCommand {
     /** Returns the operation for the options {@code --repository} and {@code --system-identifier}, which the subcommands share. */
     static WalQueryOperation operation(CommandContext context, List<String> chosen, @Nullable String system) {

@@ -1,12 +1,16 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
-import io.tidemark.pipeline.catalog.production.Production;
-import io.tidemark.pipeline.catalog.production.RepeatedLook;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.config.Concern;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.HostMetrics.Range;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.sinks.DiskSpace;
+import io.tidemark.sinks.ObjectStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -29,7 +33,13 @@ final class ClusterWatch {
     /** Each look into a bucket costs requests. */
     private static final Duration IN_A_BUCKET = Duration.ofMinutes(5);
 
+    /** A key server writes each request into its audit log. */
+    private static final Duration KEYS = Duration.ofMinutes(1);
+
     private final WatchedCluster cluster;
+    private final Range range;
+    private final Survey<Void> keys;
+    private final Survey<Observation.Unstored> unstored;
     private final ClusterCounts counts;
     private final WalFigures wal;
     private final @Nullable Survey<WalDirectory> directory;
@@ -39,7 +49,7 @@ final class ClusterWatch {
     /** One repository, with the questions about it. */
     private record Watched(
             Place place,
-            @Nullable Survey<RepeatedLook.Outlook> outlook,
+            @Nullable Survey<Outlook> outlook,
             @Nullable Survey<Long> free) {
         List<Survey<?>> surveys() {
             return Stream.<Survey<?>>of(outlook, free).filter(Objects::nonNull).toList();
@@ -53,7 +63,17 @@ final class ClusterWatch {
         this.counts = counts;
         this.wal = wal;
         this.clock = clock;
-        Path data = cluster.dataDirectory();
+        this.range = range;
+        this.keys = new Survey<>(cluster.keys().subscribeOn(files), KEYS, clock);
+        this.unstored = new Survey<>(
+                Mono.defer(() -> cluster.unstored()
+                                .apply(standing(null, List.of()).repositories().stream()
+                                        .map(Standing.Repository::observed)
+                                        .toList()))
+                        .subscribeOn(files),
+                NOW_AND_THEN,
+                clock);
+        Path data = cluster.settings().dataDirectory();
         this.directory = data == null
                 ? null
                 : new Survey<>(
@@ -74,7 +94,15 @@ final class ClusterWatch {
                                     root == null ? IN_A_BUCKET : NOW_AND_THEN,
                                     clock),
                     root == null
-                            ? null
+                            ? range == Range.THIS_HOST
+                                    ? null
+                                    : new Survey<>(
+                                            place.repository()
+                                                    .store()
+                                                    .flatMap(ObjectStore::space)
+                                                    .map(DiskSpace::freeBytes),
+                                            IN_A_BUCKET,
+                                            clock)
                             : new Survey<>(
                                     Mono.fromCallable(() ->
                                                     Files.getFileStore(root).getUsableSpace())
@@ -84,7 +112,7 @@ final class ClusterWatch {
         }
     }
 
-    private Mono<RepeatedLook.Outlook> outlook(ConfiguredRepository configured) {
+    private Mono<Outlook> outlook(ConfiguredRepository configured) {
         RepositoryWatch watch = new RepositoryWatch(
                 cluster.inUse(), () -> counts.of(configured.name()).counted().files(), clock);
         return watch.look(configured.opening());
@@ -103,9 +131,20 @@ final class ClusterWatch {
             watched.surveys().forEach(Survey::askIfDue);
             counts.of(watched.place().repository().name()).look(now);
         }
+        if (range == Range.EVERYTHING) {
+            keys.askIfDue();
+        }
+        if (repositories.stream()
+                .filter(watched -> watched.place().repository().requirement() == Requirement.REQUIRED)
+                .map(ClusterWatch::last)
+                .allMatch(last -> last.at() != null || last.problem() != null)) {
+            unstored.askIfDue();
+        }
     }
 
     void stop() {
+        keys.stop();
+        unstored.stop();
         if (directory != null) {
             directory.stop();
         }
@@ -118,24 +157,30 @@ final class ClusterWatch {
                 ? new Survey.Answer<>(null, null, "no data directory is configured")
                 : directory.last();
         List<RecoveryWindow> spans = repositories.stream()
-                .flatMap(watched ->
-                        Optional.ofNullable(last(watched).answer()).map(RepeatedLook.Outlook::window).stream())
+                .flatMap(watched -> Optional.ofNullable(last(watched).answer()).map(Outlook::window).stream())
                 .toList();
+        Survey.Answer<Void> asked = keys.last();
+        Survey.Answer<Observation.Unstored> commits = unstored.last();
         return new Standing.Cluster(
-                cluster.name(),
+                cluster.settings(),
                 wal.standing(found),
                 counts.failures(),
                 counts.fetched(),
                 schedule,
                 jobs,
-                cluster.allowedBackupAge().apply(clock.instant()),
                 repositories.stream()
                         .map(watched -> standing(watched, found.answer(), spans))
                         .toList(),
-                counts.receiver());
+                counts.receiver(),
+                asked.at() == null && asked.problem() == null
+                        ? null
+                        : new Observation.Reported(Concern.KEY_UNAVAILABLE, "", asked.problem()),
+                commits.problem() == null
+                        ? commits.answer()
+                        : new Observation.Unstored(Duration.ZERO, commits.problem()));
     }
 
-    private static Survey.Answer<RepeatedLook.Outlook> last(Watched watched) {
+    private static Survey.Answer<Outlook> last(Watched watched) {
         return watched.outlook() == null
                 ? new Survey.Answer<>(null, null, null)
                 : watched.outlook().last();
@@ -144,9 +189,9 @@ final class ClusterWatch {
     private Standing.Repository standing(Watched watched, @Nullable WalDirectory wal, List<RecoveryWindow> spans) {
         ConfiguredRepository repository = watched.place().repository();
         RepositoryFigures.Counted counted = counts.of(repository.name()).counted();
-        Survey.Answer<RepeatedLook.Outlook> survey = last(watched);
+        Survey.Answer<Outlook> survey = last(watched);
         Long free = watched.free() == null ? null : watched.free().last().answer();
-        RepeatedLook.Outlook outlook = survey.answer();
+        Outlook outlook = survey.answer();
         RecoveryWindow span = outlook == null ? null : outlook.window();
         return new Standing.Repository(
                 repository.name(),
@@ -159,12 +204,9 @@ final class ClusterWatch {
                 counted.lastError(),
                 survey.at(),
                 survey.problem(),
-                span == null ? null : notBehind(span, wal),
+                outlook == null || span == null ? outlook : outlook.with(notBehind(span, wal)),
                 span == null ? 0 : Lag.of(span, spans),
-                free == null ? -1 : free,
-                outlook == null ? null : outlook.rehearsals(),
-                outlook == null ? Production.NONE : outlook.production(),
-                outlook == null ? null : outlook.doubt());
+                free == null ? -1 : free);
     }
 
     /**

@@ -10,6 +10,12 @@ enum Figure {
     PROCESS_START("process_start_time_seconds", "when the process started, in seconds since 1970"),
     PROCESS_MEMORY("process_resident_memory_bytes", "memory that the process uses"),
 
+    FINDING(
+            "tidemark_finding",
+            "each finding: 0 in order, 1 warning, 2 failure, -1 skipped",
+            "cluster",
+            "name",
+            "subject"),
     WAL_READABLE("tidemark_wal_readable", "1 if pg_wal could be read the last time, else 0", "cluster"),
     WAL_ARCHIVER(
             "tidemark_wal_archiver_running",
@@ -160,7 +166,7 @@ enum Figure {
             "repository"),
     REPOSITORY_FREE(
             "tidemark_repository_free_bytes",
-            "free space on the file system of a repository in a directory",
+            "free space on the file system of a repository in a directory or on an SFTP server",
             "cluster",
             "repository"),
     SURVEY_SUCCESS(

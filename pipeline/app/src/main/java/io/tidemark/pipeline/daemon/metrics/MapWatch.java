@@ -1,10 +1,10 @@
 package io.tidemark.pipeline.daemon.metrics;
 
 import static io.tidemark.pipeline.control.Await.sequential;
-import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
 import io.tidemark.pipeline.host.ShellWord;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
@@ -35,18 +35,26 @@ final class MapWatch {
     private final List<Watched> repositories = new ArrayList<>();
 
     private record Watched(String cluster, String repository, String command, Survey<RecoveryMap> survey) {
-        /** The page shows the standing too, so both get the same recovery window. */
+        /** The page shows the standing too, so both get the same rehearsal, and the same recovery window unless that of the map is newer. */
         private RecoveryMap current(RecoveryMap map, Standing standing) {
-            return standing.clusters().stream()
-                    .filter(one -> one.name().equals(cluster))
-                    .flatMap(one -> one.repositories().stream())
-                    .filter(one -> one.name().equals(repository)
-                            && one.rehearsals() != null
-                            && one.problem() == null
-                            && !passesDamage(one.span(), map))
-                    .findFirst()
-                    .map(one -> map.with(one.production(), one.span(), requireNonNull(one.rehearsals())))
-                    .orElse(map);
+            for (Standing.Cluster own : standing.clusters()) {
+                for (Standing.Repository one : own.repositories()) {
+                    if (own.name().equals(cluster) && one.name().equals(repository) && one.outlook() != null) {
+                        Rehearsals rehearsals = own.rehearsals(one).orNewer(map.rehearsals());
+                        return one.problem() != null || passesDamage(one.span(), map) || isOlder(one, map)
+                                ? map.with(rehearsals)
+                                : map.with(one.production(), one.span(), rehearsals);
+                    }
+                }
+            }
+            return map;
+        }
+
+        private static boolean isOlder(Standing.Repository standing, RecoveryMap map) {
+            RecoveryWindow window = standing.span();
+            Instant until = window == null || window.gaps() > 0 ? null : window.until();
+            return until != null
+                    && map.newest().filter(own -> own.until().isAfter(until)).isPresent();
         }
 
         /** The map also reads segments that nobody has inspected. If it has found damage there, the page must not promise more. */
@@ -73,7 +81,9 @@ final class MapWatch {
                     last.answer() == null ? null : current(last.answer(), standing),
                     isFirst
                             ? "The repository is being read for the first time. This page will show it soon."
-                            : last.problem());
+                            : last.problem() == null
+                                    ? null
+                                    : "The repository cannot be read now. tidemark daemon status says why.");
         }
     }
 

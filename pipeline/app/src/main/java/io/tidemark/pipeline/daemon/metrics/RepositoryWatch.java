@@ -5,6 +5,7 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.RepeatedLook;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
@@ -38,7 +39,7 @@ final class RepositoryWatch {
     }
 
     /** Emits what can be restored. The repository is not opened if the last answer is good enough. */
-    Mono<RepeatedLook.Outlook> look(Mono<Repository> opening) {
+    Mono<Outlook> look(Mono<Repository> opening) {
         return Mono.defer(() -> Mono.justOrEmpty(
                         look.recent(clock.instant()).filter(any -> archivedFiles.getAsLong() == files)))
                 .switchIfEmpty(Mono.usingWhen(
@@ -47,10 +48,10 @@ final class RepositoryWatch {
                         repository -> Mono.fromRunnable(repository::close)));
     }
 
-    private RepeatedLook.Outlook lookInto(Repository repository) {
+    private Outlook lookInto(Repository repository) {
         files = archivedFiles.getAsLong();
-        RepeatedLook.Outlook outlook = look.at(repository, inUse.get().orElse(null), clock.instant());
-        if (files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS
+        Outlook outlook = look.at(repository, inUse.get().orElse(null), clock.instant());
+        if ((files - indexedFiles >= IndexKeeper.MOST_NEW_SEGMENTS || !outlook.isExamined())
                 && clock.instant().isAfter(nextIndex)) {
             indexedFiles = files;
             try {

@@ -2,6 +2,9 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.check.health.BackupAge;
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Instant;
@@ -11,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +56,29 @@ record Sample(Figure figure, List<String> labels, double value) {
             samples.add(Figure.FETCHED, cluster.fetched(), cluster.name());
             ofSchedule(samples, cluster.name(), cluster.schedule());
             cluster.jobs().forEach(job -> ofJob(samples, cluster.name(), job));
-            samples.add(Figure.BACKUP_MAX_AGE, cluster.allowedBackupAge().toSeconds(), cluster.name());
+            samples.add(
+                    Figure.BACKUP_MAX_AGE,
+                    BackupAge.allowed(cluster.settings(), standing.at()).toSeconds(),
+                    cluster.name());
+            standing.findings(cluster).stream()
+                    .collect(Collectors.toMap(
+                            one -> List.of(cluster.name(), one.name(), one.subject()),
+                            Finding::verdict,
+                            BinaryOperator.maxBy(Verdict::compareTo)))
+                    .forEach((labels, worst) -> samples.all.add(new Sample(Figure.FINDING, labels, severity(worst))));
             cluster.repositories().forEach(repository -> ofRepository(samples, cluster.name(), repository));
         }
         standing.expiries().forEach(expiry -> samples.add(Figure.EXPIRY, expiry.until(), expiry.what(), expiry.name()));
         return samples.all;
+    }
+
+    private static int severity(Verdict verdict) {
+        return switch (verdict) {
+            case SKIPPED -> -1;
+            case OK -> 0;
+            case WARN -> 1;
+            case FAIL -> 2;
+        };
     }
 
     private static Set<String> kinds(Set<String> seen) {

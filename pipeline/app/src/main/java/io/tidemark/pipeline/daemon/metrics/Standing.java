@@ -1,17 +1,26 @@
 package io.tidemark.pipeline.daemon.metrics;
 
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.check.health.Health;
+import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.StatusReport;
+import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,22 +44,65 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param failures how many files could not be archived at the first attempt, by kind of failure
      * @param fetched how many files PostgreSQL got from {@code archive-get}
      * @param schedule of its backups; null if it has none, or this process does not take backups
-     * @param allowedBackupAge how old the newest good backup of each repository may be
+     * @param keys null if they were not asked for yet
+     * @param unstored null if the RPO is not watched
      */
     public record Cluster(
-            String name,
+            ClusterSettings settings,
             Wal wal,
             Map<String, Long> failures,
             long fetched,
             @Nullable Schedule schedule,
             List<Job> jobs,
-            Duration allowedBackupAge,
             List<Repository> repositories,
-            Receiver receiver) {
+            Receiver receiver,
+            Observation.@Nullable Reported keys,
+            Observation.@Nullable Unstored unstored) {
         public Cluster {
             failures = Map.copyOf(failures);
             jobs = List.copyOf(jobs);
             repositories = List.copyOf(repositories);
+        }
+
+        public String name() {
+            return settings.name();
+        }
+
+        /** Returns the jobs, the backup included. */
+        public List<Job> allJobs() {
+            return Stream.concat(
+                            Stream.ofNullable(schedule)
+                                    .map(backups -> new Job("backup", "backup", backups, Instant.EPOCH)),
+                            jobs.stream())
+                    .toList();
+        }
+
+        /** Returns the rehearsals of a repository. A scheduled one that has failed is the last one, even before its record is read or if it has none. */
+        Rehearsals rehearsals(Repository repository) {
+            Rehearsals read = Objects.requireNonNullElse(repository.rehearsals(), Rehearsals.NONE);
+            Rehearsal last = read.last();
+            return jobs.stream()
+                    .filter(job -> job.command().equals("rehearse"))
+                    .flatMap(job -> Stream.ofNullable(job.schedule().lastFailure()))
+                    .filter(fault ->
+                            last == null || last.passed() && last.finished().isBefore(fault.at()))
+                    .findFirst()
+                    .map(fault -> new Rehearsals(
+                            new Rehearsal(
+                                    fault.at(),
+                                    fault.at(),
+                                    /* passed= */ false,
+                                    "",
+                                    "",
+                                    List.of(),
+                                    null,
+                                    null,
+                                    0,
+                                    fault.message(),
+                                    null),
+                            read.lastPassed(),
+                            read.at()))
+                    .orElse(read);
         }
     }
 
@@ -98,10 +150,9 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      * @param lastError null if there was none
      * @param surveyed when its content was last examined; null for never
      * @param problem why its content could not be examined again; null if it could
-     * @param span what can be restored from it; null if there is nothing, or its content was never examined
+     * @param outlook null if its content was never examined
      * @param behind how many newer segments another repository has
-     * @param freeBytes on the file system of a directory; -1 for a bucket, or if it is not known
-     * @param doubt why a restore of the latest state would ask a person to choose; null if it would not
+     * @param freeBytes on its disk; -1 for a bucket, or if it is not known
      */
     public record Repository(
             String name,
@@ -114,14 +165,38 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
             @Nullable Fault lastError,
             @Nullable Instant surveyed,
             @Nullable String problem,
-            @Nullable RecoveryWindow span,
+            @Nullable Outlook outlook,
             long behind,
-            long freeBytes,
-            @Nullable Rehearsals rehearsals,
-            Production production,
-            @Nullable String doubt) {
+            long freeBytes) {
         public Repository {
             errors = Map.copyOf(errors);
+        }
+
+        public @Nullable RecoveryWindow span() {
+            return outlook == null ? null : outlook.window();
+        }
+
+        public @Nullable Rehearsals rehearsals() {
+            return outlook == null ? null : outlook.rehearsals();
+        }
+
+        Production production() {
+            return outlook == null ? Production.NONE : outlook.production();
+        }
+
+        @Nullable
+        String doubt() {
+            return outlook == null ? null : outlook.doubt();
+        }
+
+        /** An old outlook says nothing about a repository that cannot be read now. */
+        Observation.Repository observed() {
+            return new Observation.Repository(
+                    name,
+                    requirement,
+                    problem == null ? outlook : null,
+                    problem == null ? null : new StoreFailed(problem),
+                    freeBytes);
         }
     }
 
@@ -181,9 +256,13 @@ public record Standing(Instant at, Instant started, long memoryBytes, List<Clust
      */
     public record Expiry(String what, String name, Instant until) {}
 
+    public List<Finding> findings(Cluster cluster) {
+        return Health.of(ServiceObservation.of(this, cluster));
+    }
+
     @Override
     public List<String> text() {
-        return new StandingText(this).lines();
+        return new StandingText(this, StandingText.Reader.OWNER).lines();
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.tidemark.pipeline.daemon.metrics;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.check.health.BackupAge;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.json.Json;
@@ -22,7 +24,7 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
         return new StandingReport(
                 standing.clusters().stream()
                         .map(cluster -> OfCluster.of(
-                                standing.at(),
+                                standing,
                                 cluster,
                                 ClusterHints.of(
                                         cluster.name(), standing.clusters().size())))
@@ -38,8 +40,10 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
             @Nullable OfSchedule schedule,
             Map<String, OfSchedule> jobs,
             long backupMaxAgeSeconds,
-            List<OfRepository> repositories) {
-        static OfCluster of(Instant now, Standing.Cluster one, ClusterHints hints) {
+            List<OfRepository> repositories,
+            List<Finding.Shown> findings) {
+        static OfCluster of(Standing standing, Standing.Cluster one, ClusterHints hints) {
+            Instant now = standing.at();
             Map<String, OfSchedule> jobs = new TreeMap<>();
             one.jobs().forEach(job -> jobs.put(job.command(), OfSchedule.of(job.schedule(), hints)));
             return new OfCluster(
@@ -49,9 +53,12 @@ record StandingReport(List<OfCluster> clusters, List<Standing.Expiry> expiries) 
                     one.fetched(),
                     part(one.schedule(), schedule -> OfSchedule.of(schedule, hints)),
                     jobs,
-                    one.allowedBackupAge().toSeconds(),
+                    BackupAge.allowed(one.settings(), now).toSeconds(),
                     one.repositories().stream()
                             .map(repository -> OfRepository.of(repository, hints))
+                            .toList(),
+                    standing.findings(one).stream()
+                            .map(finding -> finding.shown(hints))
                             .toList());
         }
     }

@@ -11,16 +11,19 @@ final class StandingSection {
     private final List<Fact> facts;
 
     StandingSection(Standing standing) {
-        this.facts = new StandingText(standing).facts();
+        this.facts = new StandingText(standing, StandingText.Reader.ANYBODY).facts();
     }
 
     void write(Markup out) {
         long problems =
                 facts.stream().filter(fact -> fact.tone() == Tone.PROBLEM).count();
+        String calm = facts.stream().anyMatch(fact -> fact.tone() == Tone.DOUBT)
+                ? "Not everything is known yet"
+                : "No problem is known";
         out.open("section", "class", "standing")
                 .element(
                         "p",
-                        problems == 0 ? "No problem is known" : problems == 1 ? "1 problem" : problems + " problems",
+                        problems == 0 ? calm : problems == 1 ? "1 problem" : problems + " problems",
                         "class",
                         problems == 0 ? "state" : "state bad");
         boolean open = false;

@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
+import io.tidemark.pipeline.check.probe.Finding;
+import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.ClusterHints;
@@ -16,22 +19,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a {@link Standing} for people: for each cluster first pg_wal, which could fill the disk, then each repository. */
+/** Writes a {@link Standing} for people: for each cluster first the findings, then pg_wal and each repository. */
 final class StandingText {
     private static final double MIB = 1 << 20;
-    private static final int MOST_WAITING = 8;
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
-
     private final Standing standing;
+    private final Reader reader;
     private final List<Fact> facts = new ArrayList<>();
 
-    StandingText(Standing standing) {
+    StandingText(Standing standing, Reader reader) {
         this.standing = standing;
+        this.reader = reader;
+    }
+
+    /** Who reads the text. */
+    enum Reader {
+        OWNER,
+        /** The page has no password, so it leaves out the messages of errors, which name paths and addresses. */
+        ANYBODY
     }
 
     /** What a fact is about. */
@@ -44,6 +52,7 @@ final class StandingText {
     /** Whether somebody should look at it. */
     enum Tone {
         PLAIN,
+        DOUBT,
         PROBLEM
     }
 
@@ -92,31 +101,60 @@ final class StandingText {
 
     private void add(Standing.Cluster cluster) {
         facts.add(new Fact(Of.CLUSTER, "", "cluster " + cluster.name(), Tone.PLAIN));
-        facts.add(new Fact(
-                Of.CLUSTER, "pg_wal", wal(cluster.wal()), isBehind(cluster.wal()) ? Tone.PROBLEM : Tone.PLAIN));
-        if (cluster.wal().problem() != null) {
-            add("problem", "pg_wal cannot be read: " + cluster.wal().problem());
-        }
+        add(standing.findings(cluster));
+        add("pg_wal", wal(cluster.wal()));
         if (!cluster.failures().isEmpty()) {
             add("failures", counts(cluster.failures()) + ": these files were tried again");
         }
         if (cluster.fetched() > 0) {
             add("fetched", Plural.of(cluster.fetched(), "file"));
         }
-        if (cluster.schedule() != null) {
-            add("backup", cluster.schedule());
-        }
-        cluster.jobs().forEach(job -> add(job.noun(), job.schedule()));
-        cluster.repositories().forEach(repository -> add(repository, cluster.allowedBackupAge()));
+        cluster.allJobs().forEach(job -> add(job.noun(), job.schedule()));
+        cluster.repositories()
+                .forEach(repository ->
+                        add(repository, cluster.rehearsals(repository).last()));
     }
 
-    /** Uses the same limits as {@code check}. */
-    private boolean isBehind(Standing.Wal wal) {
-        WalDirectory directory = wal.directory();
-        Instant oldest = directory == null ? null : directory.waiting().oldest();
-        return directory != null
-                && (directory.waiting().files() > MOST_WAITING
-                        || oldest != null && oldest.plus(LONGEST_WAIT).isBefore(standing.at()));
+    private void add(List<Finding> findings) {
+        findings.stream()
+                .filter(one -> one.needsAPerson() || one.leavesDoubt())
+                .map(one -> new Fact(
+                        Of.CLUSTER,
+                        one.verdict().name(),
+                        text(one) + " [" + one.name() + "]",
+                        one.needsAPerson() ? Tone.PROBLEM : Tone.DOUBT))
+                .distinct()
+                .forEach(facts::add);
+        List<String> unread = findings.stream()
+                .filter(one -> one.concern() == Concern.REPOSITORY_UNREADABLE && one.verdict() != Verdict.OK)
+                .map(Finding::subject)
+                .toList();
+        List<String> skipped = findings.stream()
+                .filter(one -> one.verdict() == Verdict.SKIPPED && !one.leavesDoubt())
+                .map(one -> unread.contains(one.subject())
+                        ? "the content of repository \"" + one.subject() + "\""
+                        : one.name())
+                .distinct()
+                .toList();
+        if (!skipped.isEmpty()) {
+            facts.add(new Fact(
+                    Of.CLUSTER, "skipped", String.join(", ", skipped), unread.isEmpty() ? Tone.PLAIN : Tone.DOUBT));
+        }
+    }
+
+    private String text(Finding finding) {
+        Concern concern = requireNonNull(finding.concern());
+        return reader == Reader.OWNER
+                ? oneLine(finding.text() + (finding.hint() == null ? "" : "\nHINT: " + finding.hint()))
+                : (finding.subject().isEmpty() ? "" : finding.subject() + ": ")
+                        + (finding.leavesDoubt()
+                                ? "it is not known yet whether " + concern.sentence()
+                                : concern.sentence() + "; run "
+                                        + concern.command().replace("NAME", finding.subject()));
+    }
+
+    private static String oneLine(String message) {
+        return message.replace("\nHINT: ", ". HINT: ");
     }
 
     private String wal(Standing.Wal wal) {
@@ -144,13 +182,9 @@ final class StandingText {
         if (waiting != null) {
             add("waiting", "for " + ago(waiting) + ": another " + noun + " of the cluster runs, and has not ended yet");
         }
-        Standing.Fault failure = schedule.lastFailure();
-        if (failure != null) {
-            add("problem", "the scheduled " + noun + " of " + ago(failure.at()) + " ago: " + failure.message());
-        }
     }
 
-    private void add(Standing.Repository repository, Duration allowedBackupAge) {
+    private void add(Standing.Repository repository, @Nullable Rehearsal rehearsal) {
         facts.add(new Fact(
                 Of.REPOSITORY,
                 "",
@@ -167,25 +201,23 @@ final class StandingText {
         if (error != null) {
             more(
                     "errors",
-                    counts(repository.errors()) + "; last " + ago(error.at()) + " ago: "
-                            + error.message().replace("\nHINT: ", ". HINT: "));
+                    counts(repository.errors()) + "; last " + ago(error.at()) + " ago"
+                            + (reader == Reader.OWNER ? ": " + oneLine(error.message()) : ""));
         }
-        if (repository.surveyed() != null) {
-            add(repository.span(), allowedBackupAge);
-            repository
-                    .production()
-                    .warning()
-                    .or(() -> Optional.ofNullable(repository.doubt()))
-                    .ifPresent(warning -> facts.add(new Fact(Of.REPOSITORY, "production", warning, Tone.PROBLEM)));
+        RecoveryWindow span = repository.span();
+        if (span != null && span.lastBackup() != null) {
+            more("backups", span.backups() + ", the last one ended at " + at(span.lastBackup()));
+            more(
+                    "restore",
+                    "to any point in time from "
+                            + at(RecoveryWindow.firstSecond(requireNonNull(span.from()), requireNonNull(span.until())))
+                            + " to " + at(span.until()));
         }
-        Rehearsal rehearsal =
-                repository.rehearsals() == null ? null : repository.rehearsals().last();
         if (rehearsal != null) {
-            facts.add(new Fact(
-                    Of.REPOSITORY,
+            more(
                     "rehearsal",
-                    ago(rehearsal.finished()) + " ago, " + rehearsal.verdict(),
-                    rehearsal.passed() ? Tone.PLAIN : Tone.PROBLEM));
+                    ago(rehearsal.finished()) + " ago, "
+                            + (rehearsal.passed() || reader == Reader.OWNER ? rehearsal.verdict() : "FAILED"));
         }
         if (repository.behind() > 0) {
             more("behind", Plural.of(repository.behind(), "segment") + " behind another repository");
@@ -193,60 +225,18 @@ final class StandingText {
         if (repository.freeBytes() >= 0) {
             more("space", WaitingWal.size(repository.freeBytes()) + " free");
         }
-        if (repository.problem() != null) {
-            Instant surveyed = repository.surveyed();
-            more(
-                    "problem",
-                    "cannot be read: " + repository.problem()
-                            + (surveyed == null ? "" : "; the data about backups is " + ago(surveyed) + " old"));
-        }
-    }
-
-    private void add(@Nullable RecoveryWindow span, Duration allowedAge) {
-        if (span != null && span.damagedObjects() > 0) {
-            facts.add(new Fact(
-                    Of.REPOSITORY,
-                    "damage",
-                    Plural.of(span.damagedObjects(), "object is", "objects are")
-                            + " corrupt or missing: run 'tidemark backup' now, then 'tidemark verify'",
-                    Tone.PROBLEM));
-        }
-        Instant last = span == null ? null : span.lastBackup();
-        if (span == null || last == null) {
-            facts.add(new Fact(
-                    Of.REPOSITORY,
-                    "backups",
-                    "none from which a restore could begin: run 'tidemark backup'",
-                    Tone.PROBLEM));
-            return;
-        }
-        boolean tooOld = Duration.between(last, standing.at()).compareTo(allowedAge) > 0;
-        facts.add(new Fact(
-                Of.REPOSITORY,
-                "backups",
-                span.backups() + ", the last one ended at " + at(last)
-                        + (tooOld ? ": it should be at most " + WaitingWal.time(allowedAge) + " old" : ""),
-                tooOld ? Tone.PROBLEM : Tone.PLAIN));
-        more(
-                "restore",
-                "to any point in time from "
-                        + at(RecoveryWindow.firstSecond(requireNonNull(span.from()), requireNonNull(span.until())))
-                        + " to " + at(span.until()));
-        if (span.gaps() > 0) {
-            more("gaps", "WAL after that is missing, although newer WAL is stored: run 'tidemark backup' now");
+        Instant surveyed = repository.surveyed();
+        if (repository.problem() != null && surveyed != null) {
+            more("old", "the data about backups is " + ago(surveyed) + " old");
         }
     }
 
     private void add(String what, String text) {
-        facts.add(new Fact(Of.CLUSTER, what, text, tone(what)));
+        facts.add(new Fact(Of.CLUSTER, what, text, Tone.PLAIN));
     }
 
     private void more(String what, String text) {
-        facts.add(new Fact(Of.REPOSITORY, what, text, tone(what)));
-    }
-
-    private static Tone tone(String what) {
-        return what.equals("problem") || what.equals("gaps") ? Tone.PROBLEM : Tone.PLAIN;
+        facts.add(new Fact(Of.REPOSITORY, what, text, Tone.PLAIN));
     }
 
     private static String counts(Map<String, Long> counts) {

@@ -2,46 +2,51 @@ package io.tidemark.pipeline.daemon.metrics;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
-import io.tidemark.pipeline.check.recovery.BackupAge;
+import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.RepositoryPlace;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.operation.WalOperations;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * One configured cluster that this process watches.
  *
  * @param inUse finds out which system runs as the cluster, and may block
- * @param allowedBackupAge how old the newest good backup may be at a given moment
- * @param dataDirectory null if none is configured; then {@code pg_wal} is not watched
+ * @param keys fails if a key cannot be fetched
+ * @param unstored looks for commits that none of these repositories has
  */
 public record WatchedCluster(
-        String name,
-        @Nullable Path dataDirectory,
+        ClusterSettings settings,
         Supplier<Optional<LocalSystem>> inUse,
-        Function<Instant, Duration> allowedBackupAge,
+        Mono<Void> keys,
+        Function<List<Observation.Repository>, Mono<Observation.Unstored>> unstored,
         List<Place> places) {
     public WatchedCluster {
         places = List.copyOf(places);
     }
 
-    /** Makes a cluster of which only the data directory tells the system. */
-    public WatchedCluster(
-            String name,
-            @Nullable Path dataDirectory,
-            Function<Instant, Duration> allowedBackupAge,
-            List<Place> places) {
-        this(name, dataDirectory, () -> Optional.ofNullable(LocalSystem.in(dataDirectory)), allowedBackupAge, places);
+    /** Makes a cluster that has only repositories. */
+    public WatchedCluster(String name, List<Place> places) {
+        this(
+                new ClusterSettings(name, null, null, null, null),
+                Optional::empty,
+                Mono.empty(),
+                any -> Mono.empty(),
+                places);
+    }
+
+    String name() {
+        return settings.name();
     }
 
     /** Returns all clusters of a configuration. */
@@ -49,10 +54,10 @@ public record WatchedCluster(
         Configuration configuration = context.configuration();
         return configuration.clusters().values().stream()
                 .map(cluster -> new WatchedCluster(
-                        cluster.name(),
-                        cluster.dataDirectory(),
+                        cluster,
                         () -> Optional.ofNullable(DataDirectorySystem.inUse(context, cluster)),
-                        now -> BackupAge.allowed(cluster, now),
+                        Mono.defer(() -> new KeyWatch(context, cluster).ask()),
+                        seen -> new WalOperations(context, cluster).unstored(seen),
                         configuration.repositories(List.of()).stream()
                                 .map(repository ->
                                         new Place(context.archive(cluster, repository), directory(cluster, repository)))

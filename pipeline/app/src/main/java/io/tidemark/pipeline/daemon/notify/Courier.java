@@ -41,14 +41,7 @@ final class Courier {
         // While the configuration is being replaced, the state may still have other clusters.
         if (standing.clusters().stream()
                 .allMatch(cluster -> configuration.clusters().containsKey(cluster.name()))) {
-            round(
-                    Symptoms.of(
-                            standing,
-                            configuration.notifications().patience(),
-                            cluster -> configuration.cluster(cluster).dataDirectory() != null,
-                            context::hints,
-                            ofOutages),
-                    receiver);
+            round(Symptoms.of(standing, configuration.notifications().patience(), context::hints, ofOutages), receiver);
         }
     }
 

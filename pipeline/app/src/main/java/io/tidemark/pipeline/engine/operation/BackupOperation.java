@@ -7,6 +7,7 @@ import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.backup.DirectoryBackup;
 import io.tidemark.pipeline.backup.OnlineBackup;
 import io.tidemark.pipeline.backup.online.OnlineServer;
@@ -15,7 +16,6 @@ import io.tidemark.pipeline.backup.request.BackupParts;
 import io.tidemark.pipeline.backup.request.BackupPlan;
 import io.tidemark.pipeline.backup.request.BackupResult;
 import io.tidemark.pipeline.backup.request.BackupSettings;
-import io.tidemark.pipeline.backup.request.BackupTarget;
 import io.tidemark.pipeline.backup.tde.TdeAccess;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
@@ -39,11 +39,13 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
 import io.tidemark.pipeline.maintenance.repair.LockReport;
 import io.tidemark.pipeline.postgres.BaseBackupCommand.CheckpointMode;
+import io.tidemark.pipeline.postgres.pgwal.GivenUpWal;
 import io.tidemark.pipeline.tde.TdeFiles;
 import io.tidemark.sinks.ObjectName;
 import java.io.IOException;
@@ -54,6 +56,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -72,6 +75,7 @@ public final class BackupOperation {
     private final CommandContext context;
     private final ClusterSettings cluster;
     private final List<Repository> opened;
+    private final List<RoomForWal> stores;
     private final Path spill;
     private final Wish wish;
 
@@ -126,6 +130,7 @@ public final class BackupOperation {
         this.context = context;
         this.cluster = cluster;
         this.opened = List.copyOf(opened);
+        this.stores = opened.stream().map(RoomForWal::new).toList();
         this.spill = spill;
         this.wish = wish;
     }
@@ -167,9 +172,14 @@ public final class BackupOperation {
         String uuid = opened.get(0).marker().cluster();
         try (HostLock lock = HostLock.take(
                 context.keys().memoryDirectory(), uuid, context.clock().instant(), this::newId)) {
+            opened.forEach(repository -> context.keys().memory(context.events()).forgetCaptures(repository.marker()));
             return awaitWithCleanUps(TO_WITHDRAW, work.apply(lock.id()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            if (stores.stream().anyMatch(RoomForWal::wasFull)) {
+                stores.forEach(store -> store.removePacks(ExpireOperation.writer(context)));
+            }
         }
     }
 
@@ -228,10 +238,7 @@ public final class BackupOperation {
 
     private BackupParts parts(Progress progress, String claim) {
         return new BackupParts(
-                opened.stream()
-                        .map(repository ->
-                                new BackupTarget(repository.name(), repository.requirement(), repository.objects()))
-                        .toList(),
+                stores.stream().map(RoomForWal::target).toList(),
                 wish.kind(),
                 new BackupParts.Claim(claim, wish.slot(), wish.rivals(), wish.note()),
                 opened.get(0).derivations()::pages,
@@ -268,14 +275,32 @@ public final class BackupOperation {
     private Finished finished(BackupResult result) {
         markPublished(result);
         List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
+        Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
+        // The expiry asks each segment that the index does not know, so the index comes first.
+        books.stream()
+                .filter(one -> result.repositories().contains(one.repository().name()))
+                .forEach(one -> one.updateIndex(context));
         List<Expired> expiry = expire(result, books);
         List<LockReport> locks = books.stream()
                 .map(one -> LockExtension.run(one.repository(), one::current, context.clock()))
                 .toList();
-        books.stream()
-                .filter(one -> result.repositories().contains(one.repository().name()))
-                .forEach(one -> one.updateIndex(context));
+        opened.stream()
+                .filter(one -> result.repositories().contains(one.name()))
+                .forEach(one ->
+                        new Reserve(one).fill(context.random(), context.clock().instant()));
         return new Finished(result, expiry, locks);
+    }
+
+    /** WAL that was given up is no longer a finding once every required repository has a later backup. */
+    private void endGap(Path directory, BackupResult result) {
+        if (context.configuration().repositories().values().stream()
+                .allMatch(one -> !one.required() || result.repositories().contains(one.name()))) {
+            new GivenUpWal(directory)
+                    .forgetBefore(WalSegmentName.of(
+                            result.header().timeline(),
+                            result.header().redo(),
+                            result.header().cluster().segmentSize()));
+        }
     }
 
     /**
@@ -289,9 +314,9 @@ public final class BackupOperation {
         List<Expired> expiry = new ArrayList<>();
         for (Bookkeeping one : books) {
             Repository repository = one.repository();
-            if (sound && expire.isSet(repository.name())) {
+            if (sound && (expire.isSet(repository.name()) || one.hasExpiredByLabel())) {
                 try {
-                    expiry.add(new Expired(repository.name(), expire.run(one, RunMode.APPLY), null));
+                    expiry.add(new Expired(repository.name(), expire.run(one, null, RunMode.APPLY), null));
                 } catch (RuntimeException why) {
                     expiry.add(new Expired(repository.name(), null, why));
                 }

@@ -6,7 +6,10 @@ import static io.tidemark.pipeline.control.Await.sequential;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.engine.CommandContext;
+import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.maintenance.expire.Expiry;
+import io.tidemark.sinks.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,15 @@ final class Bookkeeping {
             info = RootInfo.withPacks(repository);
         }
         return info;
+    }
+
+    /** Whether a backup that a person has expired waits to be deleted; false if the repository cannot be listed. */
+    boolean hasExpiredByLabel() {
+        try {
+            return Expiry.isAskedFor(info());
+        } catch (StoreException | TidemarkException notNow) {
+            return false;
+        }
     }
 
     /** Returns the listing for a caller that changes the repository. */

@@ -6,6 +6,7 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.check.CheckRun;
 import io.tidemark.pipeline.check.ClusterState;
+import io.tidemark.pipeline.check.HealthProbe;
 import io.tidemark.pipeline.check.host.CertificatesProbe;
 import io.tidemark.pipeline.check.host.ConfigurationProbe;
 import io.tidemark.pipeline.check.host.DataDirectoryProbe;
@@ -16,14 +17,12 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.recovery.FailoverProbe;
 import io.tidemark.pipeline.check.recovery.LockProbe;
-import io.tidemark.pipeline.check.recovery.RecoveryProbe;
-import io.tidemark.pipeline.check.recovery.RivalsProbe;
 import io.tidemark.pipeline.check.replication.SlotProbe;
 import io.tidemark.pipeline.check.replication.StandbyProbe;
 import io.tidemark.pipeline.check.replication.SynchronousProbe;
-import io.tidemark.pipeline.check.server.ArchiverProbe;
 import io.tidemark.pipeline.check.server.ConnectionProbe;
 import io.tidemark.pipeline.check.server.ExpectedCommand;
 import io.tidemark.pipeline.check.server.ReplicationProbe;
@@ -36,11 +35,10 @@ import io.tidemark.pipeline.check.store.AdmissionProbe;
 import io.tidemark.pipeline.check.store.CheckedRepository;
 import io.tidemark.pipeline.check.store.ClosureProbe;
 import io.tidemark.pipeline.check.store.KeysetProbe;
-import io.tidemark.pipeline.check.store.LagProbe;
 import io.tidemark.pipeline.check.store.LifecycleProbe;
 import io.tidemark.pipeline.check.store.StoreProbe;
-import io.tidemark.pipeline.config.Advice;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.KeyProviderSettings;
 import io.tidemark.pipeline.config.ProductVersion;
 import io.tidemark.pipeline.config.ReceiveRules;
@@ -61,7 +59,7 @@ import reactor.core.publisher.Mono;
 
 /** Checks everything that archiving, backup and restore of one cluster need. To add a probe, write a class and a line here. */
 public final class CheckOperation {
-    /** The round trip ends this much before the deadline, so that its report is not lost. */
+    /** Two probes end this much before the deadline, so that their reports are not lost. */
     private static final Duration MARGIN = Duration.ofSeconds(2);
 
     private final CommandContext context;
@@ -106,7 +104,13 @@ public final class CheckOperation {
         ClusterState state = new ClusterState(cluster, access, run.server(), context.files());
 
         run.add("configuration", new ConfigurationProbe(context.effective(), cluster, settings));
-        run.add("keys", new KeysProbe(context.configuration().keys(), context.keys()));
+        run.add(
+                "keys",
+                about(
+                        Verdict.FAIL,
+                        Concern.KEY_UNAVAILABLE,
+                        "",
+                        new KeysProbe(context.configuration().keys(), context.keys())));
         addCertificates(run, keyServices);
         if (cluster.schedule().isSet()) {
             run.add("schedule", scheduled);
@@ -116,7 +120,7 @@ public final class CheckOperation {
             run.add("notifications", notifications);
         }
         addServer(run, state, archiveCommand, keyServices);
-        addRepositories(run, state.local().cache(), repositories);
+        addRepositories(run, state, repositories);
         if (cluster.receive().commits() == ReceiveRules.Commits.WAIT) {
             run.add(
                     SynchronousProbe.NAME,
@@ -127,8 +131,6 @@ public final class CheckOperation {
                     SynchronousProbe.NAME,
                     new StandbyProbe(access, state.server(), cluster.receive().slot()));
         }
-        Duration left = deadline.minus(MARGIN);
-        Duration patience = left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
         Mono<Instant> changed = Mono.fromCallable(() -> ConfigurationProbe.changed(context.effective()));
         run.add(
                 RoundTripProbe.NAME,
@@ -139,16 +141,20 @@ public final class CheckOperation {
                         state.waiting(),
                         changed,
                         mode,
-                        patience,
+                        patience(),
                         context.clock(),
                         context.random(),
                         context.cpu()));
-        awaitEach(run.findings().filter(finding -> !isSilenced(finding)), findings);
+        awaitEach(run.findings().filter(finding -> !finding.isSilencedBy(cluster.check())), findings);
     }
 
-    private boolean isSilenced(Finding finding) {
-        Advice advice = finding.advice();
-        return advice != null && cluster.check().silenced().contains(advice);
+    private static Probe about(Verdict verdict, Concern concern, String subject, Probe probe) {
+        return report -> probe.examine(report.about(verdict, concern, subject));
+    }
+
+    private Duration patience() {
+        Duration left = deadline.minus(MARGIN);
+        return left.compareTo(MARGIN) > 0 ? left : Duration.ofNanos(deadline.toNanos() / 2);
     }
 
     private void addCertificates(CheckRun run, List<KmipService> keyServices) {
@@ -167,7 +173,7 @@ public final class CheckOperation {
                         name,
                         report -> report.withServer(
                                 server, known -> judge.apply(name, known).forEach(report::add))));
-        run.add(ArchiverProbe.NAME, new ArchiverProbe(server, state.waiting(), state.freeForWal(), context.clock()));
+
         run.add(TdeProbe.NAME, new TdeProbe(state.access(), server));
         run.add(ReplicationProbe.NAME, new ReplicationProbe(state.access(), server));
         run.add(SlotProbe.NAME, new SlotProbe(state.access(), server, cluster.receive()));
@@ -195,11 +201,21 @@ public final class CheckOperation {
         }
     }
 
-    private void addRepositories(CheckRun run, Mono<LocalSystem> local, List<CheckedRepository> repositories) {
+    private void addRepositories(CheckRun run, ClusterState state, List<CheckedRepository> repositories) {
+        Mono<LocalSystem> local = state.local().cache();
         Mono<SystemIdentifier> system = local.map(LocalSystem::system);
         run.add("keyset", new KeysetProbe(cluster, context.keysets(cluster), repositories));
         run.add("system", new AdmissionProbe(local, repositories));
-        run.add("restore", new RecoveryProbe(local, repositories, cluster, context.clock()));
+        run.add(
+                "restore",
+                new HealthProbe(
+                        cluster,
+                        local,
+                        state.wal(),
+                        repositories,
+                        new WalOperations(context, cluster)::unstored,
+                        Mono.delay(patience(), context.cpu()).cache(),
+                        context.clock()));
         for (CheckedRepository repository : repositories) {
             run.add(
                     "store",
@@ -211,7 +227,7 @@ public final class CheckOperation {
                             context.random(),
                             context.cpu()));
             run.add("closure", new ClosureProbe(repository));
-            run.add("rivals", new RivalsProbe(repository));
+
             run.add("absence", new AbsenceProbe(system, repository));
             run.add("failover", new FailoverProbe(repository, context.clock()));
             run.add("lifecycle", new LifecycleProbe(repository));
@@ -219,16 +235,18 @@ public final class CheckOperation {
             if (repository.place() instanceof RepositoryPlace.Directory place) {
                 run.add(
                         SpaceProbe.NAME,
-                        new SpaceProbe(
-                                repository.toString(),
-                                place.directory().resolve(cluster.name()),
-                                repository
-                                        .lastBackupBytes()
-                                        .map(bytes -> new SpaceProbe.Need(bytes, "less than the last backup's"))));
+                        about(
+                                Verdict.FAIL,
+                                Concern.REPOSITORY_FULL,
+                                repository.name(),
+                                new SpaceProbe(
+                                        repository.toString(),
+                                        place.directory().resolve(cluster.name()),
+                                        repository
+                                                .lastBackupBytes()
+                                                .map(bytes ->
+                                                        new SpaceProbe.Need(bytes, "less than the last backup's")))));
             }
-        }
-        if (repositories.size() > 1) {
-            run.add("lag", new LagProbe(repositories));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
@@ -13,6 +14,7 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
@@ -34,7 +36,7 @@ import reactor.core.publisher.Mono;
  * repositories go on after a failure in one of them, and throw the first failure at the end.
  */
 public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
-    /** Returns whether the cluster has a policy in a repository. Without one, nothing is ever deleted there. */
+    /** Returns whether the cluster has a policy in a repository. Without one, only a label removes a backup there. */
     public boolean isSet(String repository) {
         return policy(repository).isSet();
     }
@@ -45,27 +47,48 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
                 context.configuration().repositories(List.of(repository)).get(0));
     }
 
-    public void run(List<RepositorySettings> repositories, RunMode mode, Consumer<ExpiryReport> reports) {
-        each(repositories, repository -> {
-            Bookkeeping books = new Bookkeeping(repository);
-            reports.accept(run(books, mode));
-            // The identity that takes backups may not be allowed to write the index.
-            if (!mode.isDryRun()) {
-                books.updateIndex(context);
-            }
-        });
+    /** @param named the one backup to remove; null to apply the rules */
+    public void run(
+            List<RepositorySettings> repositories,
+            @Nullable BackupLabel named,
+            RunMode mode,
+            Consumer<ExpiryReport> reports) {
+        each(repositories, repository -> reports.accept(withUpkeep(new Bookkeeping(repository), named, mode)));
     }
 
-    /** Applies the policy to a repository that is open. */
-    ExpiryReport run(Bookkeeping books, RunMode mode) {
+    /** Goes on with the backups that were expired by their labels, in a repository without rules. Empty if it has none, or does not open. */
+    public Optional<ExpiryReport> runWithoutRules(RepositorySettings settings, RunMode mode) {
+        try (Repository repository = awaitOptional(
+                        Mono.defer(() -> context.open(cluster, settings)).onErrorComplete())
+                .orElse(null)) {
+            return Optional.ofNullable(repository)
+                    .map(Bookkeeping::new)
+                    .filter(Bookkeeping::hasExpiredByLabel)
+                    .map(books -> withUpkeep(books, null, mode));
+        }
+    }
+
+    private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
+        if (mode.isDryRun()) {
+            return run(books, named, mode);
+        }
+        // The identity that takes backups may not be allowed to write the index.
+        books.updateIndex(context);
+        ExpiryReport report = run(books, named, mode);
+        new Reserve(books.repository()).fill(context.random(), context.clock().instant());
+        return report;
+    }
+
+    /** Does the same in a repository that is open. */
+    ExpiryReport run(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         Repository repository = books.repository();
-        ExpiryReport report = Expiry.run(
-                repository,
-                books::infoToChange,
-                DataDirectorySystem.inUse(context, cluster),
-                policy(repository.name()),
-                writer(context),
-                mode);
+        ExpiryReport report = new Expiry(
+                        repository,
+                        DataDirectorySystem.inUse(context, cluster),
+                        policy(repository.name()),
+                        writer(context),
+                        mode)
+                .run(books.infoToChange(), named);
         if (!mode.isDryRun()) {
             pruneRehearsals(repository);
         }

@@ -8,17 +8,26 @@ import io.tidemark.pipeline.archive.WalArchiver;
 import io.tidemark.pipeline.archive.WalFetcher;
 import io.tidemark.pipeline.archive.request.PushSettings;
 import io.tidemark.pipeline.archive.standby.ReceivedPosition;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Configuration;
 import io.tidemark.pipeline.config.ProductVersion;
+import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.keys.MemoryDirectory;
 import io.tidemark.pipeline.keys.TdeProviders.StandIns;
 import io.tidemark.pipeline.keys.TimeMarks;
+import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.stage.Compress;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import reactor.core.publisher.Mono;
 
 /** Builds the archiver and the fetcher of one cluster, each for any number of files. */
@@ -43,12 +52,27 @@ public final class WalOperations {
 
     /** Builds an archiver. Blocks, since the default name of a node depends on the real path of the data directory. */
     public WalArchiver archiver(Origin origin, Reach reach) {
+        return archiver(
+                origin,
+                repositories(List.of()).stream()
+                        .filter(repository -> reach == Reach.ALL || repository.requirement() == Requirement.REQUIRED)
+                        .toList());
+    }
+
+    /** Builds one for a single repository, whose failure is that of the push even if it is optional. */
+    public WalArchiver archiver(Origin origin, RepositorySettings repository) {
+        ConfiguredRepository one = context.archive(cluster, repository);
+        return archiver(
+                origin,
+                List.of(new ConfiguredRepository(
+                        one.name(), Requirement.REQUIRED, one.place(), one.opening(), one.store())));
+    }
+
+    private WalArchiver archiver(Origin origin, List<ConfiguredRepository> repositories) {
         Configuration configuration = context.configuration();
         MemoryDirectory memory = context.keys().memory(events);
         return new WalArchiver(
-                repositories(List.of()).stream()
-                        .filter(repository -> reach == Reach.ALL || repository.requirement() == Requirement.REQUIRED)
-                        .toList(),
+                repositories,
                 origin,
                 serverKeys(origin),
                 new PushSettings(
@@ -72,6 +96,23 @@ public final class WalOperations {
                 context.files(),
                 context.random(),
                 events);
+    }
+
+    /** Looks for commits that no required repository has. Empty without an RPO, and unless the primary is on this host. Never fails. */
+    public Mono<Observation.Unstored> unstored(List<Observation.Repository> seen) {
+        Map<String, RecoveryWindow> windows = new HashMap<>();
+        seen.forEach(one -> one.window().ifPresent(window -> windows.put(one.name(), window)));
+        List<String> required = seen.stream()
+                .filter(Observation.Repository::isRequired)
+                .map(Observation.Repository::name)
+                .toList();
+        return Mono.justOrEmpty(cluster.check().rpo() == null ? null : cluster.dataDirectory())
+                .filter(directory -> !Files.notExists(directory.resolve(PgControl.PATH)))
+                .flatMap(directory -> fetcher(Origin.find(directory, directory), required)
+                        .oldestUnstored(windows, context.clock().instant()))
+                .map(age -> new Observation.Unstored(age, null))
+                .onErrorResume(failure -> Mono.just(new Observation.Unstored(Duration.ZERO, Finding.text(failure))))
+                .subscribeOn(context.files());
     }
 
     /** Emits how much WAL a standby has; empty if it cannot be asked. */

@@ -48,8 +48,7 @@ final class CountedArchivingTest {
         bench.events.forEach(counting::report);
         WatchedCluster.Place a = place("a", Requirement.REQUIRED);
         WatchedCluster.Place b = place("b", Requirement.OPTIONAL);
-        metrics.watch(
-                List.of(new WatchedCluster("main", null, now -> Duration.ofHours(36), List.of(a, b))), Flux.empty());
+        metrics.watch(List.of(new WatchedCluster("main", List.of(a, b))), Flux.empty());
         return metrics.now().clusters().get(0);
     }
 

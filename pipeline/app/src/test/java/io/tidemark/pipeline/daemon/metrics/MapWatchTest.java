@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.pipeline.archive.ConfiguredRepository;
 import io.tidemark.pipeline.catalog.log.MadeArchive;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.daemon.metrics.WatchedCluster.Place;
+import io.tidemark.pipeline.inspect.page.RecoveryPage;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RepositoryMap;
 import java.nio.file.Path;
@@ -68,8 +70,7 @@ final class MapWatchTest {
                     return archive.repository();
                 }));
         return new MapWatch(
-                List.of(new WatchedCluster(
-                        "shop", null, at -> Duration.ofDays(1), List.of(new Place(repository, directory)))),
+                List.of(new WatchedCluster("shop", List.of(new Place(repository, directory)))),
                 clock,
                 Schedulers.immediate());
     }
@@ -113,8 +114,6 @@ final class MapWatchTest {
         MapWatch watch = new MapWatch(
                 List.of(new WatchedCluster(
                         "shop",
-                        null,
-                        at -> Duration.ofDays(1),
                         List.of(new Place(new ConfiguredRepository("nas", Requirement.REQUIRED, Mono.never()), null)))),
                 clock,
                 Schedulers.immediate());
@@ -137,18 +136,48 @@ final class MapWatchTest {
                 NOW,
                 0,
                 List.of(new Standing.Cluster(
-                        "shop",
+                        new ClusterSettings("shop", null, null, null, null),
                         main.wal(),
                         Map.of(),
                         0,
                         null,
                         List.of(),
-                        Duration.ZERO,
                         List.of(nas),
-                        main.receiver())),
+                        main.receiver(),
+                        null,
+                        null)),
                 List.of());
 
         assertThat(watch.look(standing).get(0).map().newest())
                 .contains(new RecoveryMap.Span(nas.span().from(), nas.span().until()));
+    }
+
+    @Test
+    void scheduledRehearsalThatHasFailed_hidesAnOlderOneThatHasPassed() {
+        MapWatch watch = watch(null);
+        awaitMap(watch);
+        Standing.Cluster main = Standings.whole().clusters().get(0);
+        Standing standing = new Standing(
+                NOW,
+                NOW,
+                0,
+                List.of(new Standing.Cluster(
+                        new ClusterSettings("shop", null, null, null, null),
+                        main.wal(),
+                        Map.of(),
+                        0,
+                        null,
+                        List.of(new Standing.Job("rehearse", "rehearsal", Standings.SCHEDULE, NOW)),
+                        List.of(Standings.repository("nas", Requirement.REQUIRED, "sftp://nas.example:22 is away", -1)),
+                        main.receiver(),
+                        null,
+                        null)),
+                List.of());
+
+        assertThat(watch.look(standing).get(0).map().rehearsals().last().passed())
+                .isFalse();
+        assertThat(RecoveryPage.live(new StandingSection(standing)::write, watch.look(standing)))
+                .contains("FAILED")
+                .doesNotContain("passed", "nas.example");
     }
 }

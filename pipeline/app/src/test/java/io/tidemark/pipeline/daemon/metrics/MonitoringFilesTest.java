@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.pipeline.config.Concern;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,5 +140,21 @@ final class MonitoringFilesTest {
                 .collect(Collectors.joining("\n"));
 
         assertThat(Files.readString(ROOT.resolve("docs/operate/monitoring.md"))).contains(table);
+    }
+
+    /** If this fails, copy the table from its message into the page. */
+    @Test
+    void documentation_hasEachFinding() throws IOException {
+        String table = Arrays.stream(Concern.values())
+                .map(one -> "| `" + one + "`" + (one.canBeSilenced() ? " ¹" : "") + " | " + one.sentence() + " | "
+                        + switch (one.seen()) {
+                            case BY_ALL -> "all";
+                            case BY_ASKING -> "`check`, service";
+                            case BY_SERVICE -> "service";
+                        }
+                        + " | `" + one.command().replace("tidemark ", "") + "` |")
+                .collect(Collectors.joining("\n"));
+
+        assertThat(Files.readString(ROOT.resolve("docs/operate/findings.md"))).contains(table);
     }
 }

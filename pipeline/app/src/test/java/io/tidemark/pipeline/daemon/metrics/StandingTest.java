@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.tidemark.pipeline.catalog.production.Production;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.json.Json;
 import java.util.List;
@@ -17,11 +17,14 @@ final class StandingTest {
     void text_saysHowLongTheDiskLasts_andWhatARestoreCanReach() {
         assertThat(String.join("\n", Standings.whole().text())).isEqualTo("""
             cluster main
+              WARN        the scheduled backup has failed: the bucket does not answer. HINT: `tidemark daemon status` says more [job-failed]
+              WARN        the client certificate of vault1 expires in 24 h, at 2026-12-25T03:00:00Z. HINT: `tidemark check` says more [certificate-expires]
+              WARN        repository "paris" cannot be read: store away [repository-unreadable]
+              skipped     pg-wal-unreadable, key-unavailable, rpo-missed, rto-missed, repository-behind, the content of repository "paris"
               pg_wal      3 files wait to be archived (48.0 MiB), the oldest for 42 s; 18.0 GiB free, enough for 5 h without archiving, WAL grows by 1.0 MiB/s
               failures    2 store: these files were tried again
               fetched     12 files
               schedule    next backup at 2026-12-24T04:00:00Z; the last one ended 23 h ago
-              problem     the scheduled backup of 10 min ago: the bucket does not answer
               schedule    next rehearsal at 2026-12-24T05:00:00Z; the last one ended 22 h ago
               repository "local" (required)
                 archived  40 files, 640.0 MiB, lately 2.0 MiB/s, last 5 s ago
@@ -36,7 +39,7 @@ final class StandingTest {
                 backups   2, the last one ended at 2026-12-23T03:00:00Z
                 restore   to any point in time from 2026-12-17T03:00:00Z to 2026-12-24T02:59:00Z
                 behind    4 segments behind another repository
-                problem   cannot be read: store away; the data about backups is 2 min old
+                old       the data about backups is 2 min old
             expires: client certificate of "vault1" at 2026-12-25T03:00:00Z\
             """);
     }
@@ -48,15 +51,16 @@ final class StandingTest {
                 .clusters()
                 .get(0);
         Standing.Cluster other = new Standing.Cluster(
-                "sales",
+                new ClusterSettings("sales", null, null, null, null),
                 one.wal(),
                 one.failures(),
                 0,
                 null,
                 List.of(),
-                one.allowedBackupAge(),
                 one.repositories(),
-                one.receiver());
+                one.receiver(),
+                null,
+                null);
         Standing both = new Standing(Standings.NOW, Standings.NOW, 0, List.of(one, other), List.of());
 
         assertThat(List.of(String.join("\n", both.text()), Json.of(both.json())))
@@ -102,22 +106,7 @@ final class StandingTest {
     @Test
     void repositoryThatWasNeverRead_showsNothingAboutBackups() {
         Standing.Repository fresh = new Standing.Repository(
-                "local",
-                Requirement.REQUIRED,
-                0,
-                0,
-                null,
-                Map.of(),
-                null,
-                null,
-                null,
-                null,
-                null,
-                0,
-                -1,
-                null,
-                Production.NONE,
-                null);
+                "local", Requirement.REQUIRED, 0, 0, null, Map.of(), null, null, null, null, null, 0, -1);
 
         assertThat(Standings.of(List.of(fresh)).text()).noneMatch(line -> line.contains("backups"));
         assertThat(Sample.of(Standings.of(List.of(fresh))))

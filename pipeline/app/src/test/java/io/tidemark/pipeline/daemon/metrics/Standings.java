@@ -4,15 +4,17 @@ import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsal;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
 import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -61,9 +63,10 @@ final class Standings {
                 100 * GIB,
                 Lsn.parse("0/9000000"),
                 ArchiverProcess.RUNS,
-                Map.of("tidemark", 32L << 20));
+                Map.of("tidemark", 32L << 20),
+                null);
         Standing.Cluster cluster = new Standing.Cluster(
-                "main",
+                new ClusterSettings("main", null, null, null, null),
                 new Standing.Wal(directory, null, 160 << 20, 1048576.0),
                 Map.of("store", 2L),
                 12,
@@ -73,9 +76,10 @@ final class Standings {
                         "rehearsal",
                         new Standing.Schedule(NOW.plusSeconds(7200), null, NOW.minusSeconds(79_200), 2, 0, null),
                         NOW.minusSeconds(165_600))),
-                Duration.ofHours(36),
                 repositories,
-                Standing.Receiver.STREAMING);
+                Standing.Receiver.STREAMING,
+                null,
+                null);
         return new Standing(
                 NOW,
                 NOW.minusSeconds(7200),
@@ -95,7 +99,10 @@ final class Standings {
                 List.of(),
                 WalSegmentName.parse("000000010000000000000008"),
                 WalSegmentSize.DEFAULT,
-                0);
+                0,
+                null,
+                0,
+                List.of());
         return new Standing.Repository(
                 name,
                 requirement,
@@ -107,11 +114,14 @@ final class Standings {
                 new Standing.Fault(NOW.minusSeconds(600), "store", "put in /backup: disk full"),
                 NOW.minusSeconds(120),
                 problem,
-                span,
+                new Outlook(
+                        Production.NONE,
+                        List.of(),
+                        span,
+                        TimelinesInUse.NO_CHOICE,
+                        null,
+                        problem == null ? REHEARSALS : Rehearsals.NONE),
                 problem == null ? 0 : 4,
-                freeBytes,
-                problem == null ? REHEARSALS : null,
-                Production.NONE,
-                null);
+                freeBytes);
     }
 }

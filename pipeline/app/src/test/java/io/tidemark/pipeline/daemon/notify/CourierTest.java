@@ -2,10 +2,16 @@ package io.tidemark.pipeline.daemon.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.Requirement;
+import io.tidemark.pipeline.config.reading.ConfigurationReader;
 import io.tidemark.pipeline.daemon.metrics.Standing;
 import io.tidemark.pipeline.event.EventLog;
 import io.tidemark.pipeline.failure.ClusterHints;
@@ -22,6 +28,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +43,13 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 /** Which messages a receiver gets for a series of states. */
 final class CourierTest {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final ClusterSettings PROD = ConfigurationReader.read(
+                    null,
+                    List.of("cluster.prod.backup.max-age=7d", "cluster.prod.data-directory=/data"),
+                    Map.of("TIDEMARK_CONFIG", ""),
+                    Path.of("/"))
+            .configuration()
+            .cluster(null);
     private static final Standing.Schedule NOT_RUN = new Standing.Schedule(null, null, null, 0, 0, null);
 
     private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
@@ -93,10 +107,13 @@ final class CourierTest {
                 lastBackup,
                 now,
                 now,
-                List.of(),
+                Collections.nCopies(damaged, WalSegmentName.parse("000000010000000000000008")),
                 null,
                 null,
-                damaged);
+                damaged,
+                null,
+                0,
+                List.of());
         Standing.Repository repository = new Standing.Repository(
                 "local",
                 Requirement.REQUIRED,
@@ -108,33 +125,35 @@ final class CourierTest {
                 null,
                 surveyed ? now : null,
                 storeProblem,
-                surveyed ? window : null,
+                surveyed
+                        ? new Outlook(
+                                Production.NONE, List.of(), window, TimelinesInUse.NO_CHOICE, null, Rehearsals.NONE)
+                        : null,
                 0,
-                -1,
-                null,
-                Production.NONE,
-                null);
+                -1);
         WalDirectory wal = new WalDirectory(
                 waitingSince == null ? WaitingWal.NONE : new WaitingWal(1, 0, waitingSince),
                 1,
                 1,
                 null,
                 ArchiverProcess.RUNS,
-                Map.of());
+                Map.of(),
+                null);
         return new Standing(
                 now,
                 now,
                 0,
                 List.of(new Standing.Cluster(
-                        "prod",
+                        PROD,
                         new Standing.Wal(wal, null, 0, null),
                         Map.of(),
                         0,
                         schedule,
                         List.of(),
-                        Duration.ofDays(7),
                         List.of(repository),
-                        Standing.Receiver.NONE)),
+                        Standing.Receiver.NONE,
+                        null,
+                        null)),
                 expiries);
     }
 
@@ -142,8 +161,7 @@ final class CourierTest {
     private List<String> after(Duration passed) {
         time.advanceTimeBy(passed);
         sent.clear();
-        courier.round(
-                Symptoms.of(standing(), PATIENCE, cluster -> true, cluster -> ClusterHints.NONE, ofOutages), receiver);
+        courier.round(Symptoms.of(standing(), PATIENCE, cluster -> ClusterHints.NONE, ofOutages), receiver);
         return List.copyOf(sent);
     }
 
@@ -244,7 +262,7 @@ final class CourierTest {
         restart();
         receiver = notice -> sent.add(notice.text());
 
-        assertThat(soon()).singleElement().asString().contains("RESOLVED", "Damaged objects: 1");
+        assertThat(soon()).singleElement().asString().contains("RESOLVED", "WAL is missing");
         assertThat(soon()).isEmpty();
     }
 

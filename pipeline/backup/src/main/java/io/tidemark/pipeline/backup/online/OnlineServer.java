@@ -1,6 +1,5 @@
 package io.tidemark.pipeline.backup.online;
 
-import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentSize;
@@ -19,6 +18,7 @@ import io.tidemark.pipeline.postgres.BaseBackupCommand.ServerVerification;
 import io.tidemark.pipeline.postgres.DatabaseState;
 import io.tidemark.pipeline.postgres.PgControl;
 import io.tidemark.pipeline.postgres.PostgresConnection;
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.QueryResult;
 import io.tidemark.pipeline.postgres.RunningServer;
 import io.tidemark.pipeline.postgres.SystemIdentification;
@@ -157,9 +157,11 @@ public record OnlineServer(
     }
 
     boolean hasFork() {
-        return loads(OpenPgTde.NAME); }
+        return loads(OpenPgTde.NAME);
+    }
 
-private boolean loads(String library) { return new PreloadedLibraries(setting("shared_preload_libraries").orElse("")).has(library);
+    private boolean loads(String library) {
+        return new PreloadedLibraries(setting("shared_preload_libraries").orElse("")).has(library);
     }
 
     /** Whether the server encrypts its WAL. Then it certainly has keys, and a copy without them is useless. */

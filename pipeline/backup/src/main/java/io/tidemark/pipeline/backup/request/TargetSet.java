@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.backup.request;
 
+import static io.tidemark.sinks.InTurn.inTurn;
 import static io.tidemark.sinks.SideBySide.sideBySide;
 
 import io.tidemark.pipeline.catalog.layout.CatalogName;
@@ -160,6 +161,14 @@ public final class TargetSet {
     private static DeadlinePassed late(ObjectName name, TimeoutException cause) {
         return new DeadlinePassed(
                 name + " was not stored " + PATIENCE.toSeconds() + " s after the other repositories had it", cause);
+    }
+
+    /** Runs a check in each repository. An optional one that fails it is left out. */
+    public Mono<Void> require(Function<BackupTarget, Mono<Void>> check) {
+        return Flux.defer(() -> Flux.fromIterable(remaining()))
+                .transform(inTurn(target -> check.apply(target)
+                        .onErrorResume(why -> !isRequired(target), why -> Mono.fromRunnable(() -> drop(target, why)))))
+                .then(Mono.defer(this::requireOne));
     }
 
     /** Leaves an optional repository out of this backup. */

@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.config.declaration;
 
 import io.tidemark.pipeline.config.Advice;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.NearestWord;
 import io.tidemark.pipeline.config.declaration.Setting.Disclosure;
 import java.time.Duration;
@@ -8,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings below {@code cluster.<name>.check}. */
+/** The settings below {@code cluster.<name>.check} and {@code cluster.<name>.objectives}. */
 public final class CheckSettings {
-    public static final Setting<Advice> SILENCE = new Setting<>(
+    public static final Setting<String> SILENCE = new Setting<>(
             "cluster.*.check.silence.#",
-            new AdviceName(),
+            new SilencedName(),
             null,
             Disclosure.OPEN,
-            "Advice that `check` leaves out, by the name that it prints in brackets. Warnings and failures cannot be silenced.",
+            "Advice and warnings to leave out, by the name that `check` prints in brackets. Failures and most warnings cannot be silenced.",
             "plain-wal");
 
     public static final Setting<Duration> MAX_KEY_AGE = new Setting<>(
@@ -26,15 +27,30 @@ public final class CheckSettings {
             "How long pg_tde may use one principal key before `check` advises a rotation. Without it, keys may have any age.",
             "365d");
 
-    static final List<Setting<?>> ALL = List.of(SILENCE, MAX_KEY_AGE);
+    public static final Setting<Duration> RPO = new Setting<>(
+            "cluster.*.objectives.rpo",
+            new SettingType.Time("1s", "365d"),
+            null,
+            Disclosure.OPEN,
+            "How old a commit may be that no required repository has yet. An idle server always meets it.",
+            "5m");
+
+    public static final Setting<Duration> RTO = new Setting<>(
+            "cluster.*.objectives.rto",
+            new SettingType.Time("1s", "365d"),
+            null,
+            Disclosure.OPEN,
+            "How long a restore of the latest state may take, judged by the last rehearsal and the WAL since the newest backup.",
+            "2h");
+
+    static final List<Setting<?>> ALL = List.of(SILENCE, MAX_KEY_AGE, RPO, RTO);
 
     private CheckSettings() {}
 
-    private record AdviceName() implements SettingType<Advice> {
+    private record SilencedName() implements SettingType<String> {
         @Override
-        public Optional<Advice> parse(String text) {
-            int index = names().indexOf(text);
-            return index < 0 ? Optional.empty() : Optional.of(Advice.values()[index]);
+        public Optional<String> parse(String text) {
+            return Optional.of(text).filter(names()::contains);
         }
 
         @Override
@@ -53,6 +69,11 @@ public final class CheckSettings {
             List<String> names = new ArrayList<>();
             for (Advice advice : Advice.values()) {
                 names.add(advice.toString());
+            }
+            for (Concern concern : Concern.values()) {
+                if (concern.canBeSilenced()) {
+                    names.add(concern.toString());
+                }
             }
             return names;
         }

@@ -155,7 +155,9 @@ final class ConfigurationBuilder {
                         values.required(ReceiveSettings.INTERVAL, name)),
                 new CheckRules(
                         Set.copyOf(listed(CheckSettings.SILENCE, name)),
-                        values.orNull(CheckSettings.MAX_KEY_AGE, name)),
+                        values.orNull(CheckSettings.MAX_KEY_AGE, name),
+                        values.orNull(CheckSettings.RPO, name),
+                        values.orNull(CheckSettings.RTO, name)),
                 listed(ScheduleSettings.CONFIG_FILES, name));
     }
 

@@ -9,6 +9,8 @@ import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.keys.kmip.KmipService;
 import io.tidemark.pipeline.keys.vault.VaultKeyProvider;
 import io.tidemark.pipeline.keys.vault.VaultReport;
@@ -105,12 +107,13 @@ public record CertificatesProbe(List<KmipService> services, List<VaultKeyProvide
 
     private void warnIfExpiring(ProbeReport report, String whose, CertificateFacts facts) {
         if (isExpiring(facts)) {
-            report.warn(
-                    whose + facts.shown() + " "
-                            + (facts.left(clock.instant()).isNegative()
-                                    ? "expired at " + facts.notAfter()
-                                    : "expires in " + days(facts)),
-                    "renew it before it expires: changed files are read again, so no restart is needed");
+            report.about(Verdict.WARN, Concern.CERTIFICATE_EXPIRES, "")
+                    .warn(
+                            whose + facts.shown() + " "
+                                    + (facts.left(clock.instant()).isNegative()
+                                            ? "expired at " + facts.notAfter()
+                                            : "expires in " + days(facts)),
+                            "renew it before it expires: changed files are read again, so no restart is needed");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.host;
 
+import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
@@ -20,10 +21,6 @@ import reactor.core.publisher.Mono;
  */
 public record SpaceProbe(String what, Path directory, Mono<Need> need) implements Probe {
     public static final String NAME = "space";
-
-    private static final long MIB = 1 << 20;
-    /** With less than this, the next push may fail: a few segments and their temporary files would not fit. */
-    private static final long LEAST_BYTES = 128 * MIB;
 
     private static final long LEAST_INODES = 1000;
 
@@ -53,7 +50,7 @@ public record SpaceProbe(String what, Path directory, Mono<Need> need) implement
         String where = what + " (" + directory + ")";
         String free = WaitingWal.size(space.freeBytes()) + " of " + WaitingWal.size(space.totalBytes()) + " free";
         OptionalLong inodes = space.freeInodes();
-        if (space.freeBytes() < LEAST_BYTES || inodes.isPresent() && inodes.getAsLong() == 0) {
+        if (space.freeBytes() < Health.LEAST_FREE_BYTES || inodes.isPresent() && inodes.getAsLong() == 0) {
             return Finding.failed(
                     NAME,
                     FailureKind.STORE,

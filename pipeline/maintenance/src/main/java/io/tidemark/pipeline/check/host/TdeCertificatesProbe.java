@@ -5,6 +5,8 @@ import static io.tidemark.pipeline.control.Await.awaitEach;
 import io.tidemark.kmip.tls.CertificateFacts;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.event.Plural;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.ProviderCertificates;
@@ -37,15 +39,16 @@ public record TdeCertificatesProbe(Flux<TdeCertificates.OfProvider> providers, C
             report.ok(which + "is valid for " + Plural.of(left.toDays(), "day"));
             return;
         }
-        report.warn(
-                which
-                        + (left.isNegative()
-                                ? "expired at " + facts.notAfter() + ": the server may not start again"
-                                : "expires in " + Plural.of(left.toDays(), "day")
-                                        + ": after that the server may not start again"),
-                found.role() == ProviderCertificates.Role.SERVER
-                        ? "ask the key server's operator to renew it"
-                        : "put the renewed certificate into the same file on each node, or name a new file with"
-                                + " pg_tde_change_global_key_provider_… or pg_tde_change_database_key_provider_…");
+        report.about(Verdict.WARN, Concern.CERTIFICATE_EXPIRES, "")
+                .warn(
+                        which
+                                + (left.isNegative()
+                                        ? "expired at " + facts.notAfter() + ": the server may not start again"
+                                        : "expires in " + Plural.of(left.toDays(), "day")
+                                                + ": after that the server may not start again"),
+                        found.role() == ProviderCertificates.Role.SERVER
+                                ? "ask the key server's operator to renew it"
+                                : "put the renewed certificate into the same file on each node, or name a new file with"
+                                        + " pg_tde_change_global_key_provider_… or pg_tde_change_database_key_provider_…");
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.RewindAdvice;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.TdeSettings;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.keys.kmip.KeyLookup;
@@ -219,10 +220,11 @@ record TdeFindings(
         principals.forEach((file, key) -> {
             if (opened.closed().containsKey(file)) {
                 findings.add(Finding.failed(
-                        NAME,
-                        TdeFiles.DIRECTORY + "/" + file + " needs principal key \"" + key.key() + "\" of provider \""
-                                + key.provider() + "\": ",
-                        opened.closed().get(file)));
+                                NAME,
+                                TdeFiles.DIRECTORY + "/" + file + " needs principal key \"" + key.key()
+                                        + "\" of provider \"" + key.provider() + "\": ",
+                                opened.closed().get(file))
+                        .about(Concern.KEY_UNAVAILABLE, ""));
             }
         });
         if (findings.isEmpty()) {

@@ -1,26 +1,32 @@
 package io.tidemark.pipeline.check.probe;
 
 import io.tidemark.pipeline.config.Advice;
+import io.tidemark.pipeline.config.CheckRules;
+import io.tidemark.pipeline.config.Concern;
+import io.tidemark.pipeline.failure.ClusterHints;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.failure.SystemWords;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.sinks.StoreException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 
 /**
- * One line in the report of {@code check}.
+ * One verdict about a cluster, as {@code check}, {@code info} and the service show it.
  *
  * @param probe the name of the probe
- * @param text what was found: lower case, no full stop
+ * @param text what was found: lower case, no full stop. Empty if a concern is in order or was skipped, and there is nothing more to say
  * @param hint what to do, with the exact SQL or configuration line; null only if nothing has to be done
  * @param kind of a {@link Verdict#FAIL} that the probe decided itself; otherwise null
  * @param failure of a {@link Verdict#FAIL} that was an error; otherwise null
  * @param figures the numbers in the text, for programs; their names are those of {@code daemon status --json}
  * @param advice its kind if the finding is advice, whose verdict is {@link Verdict#OK}; otherwise null
+ * @param concern null for the probes that only {@code check} has
+ * @param subject the repository, job or certificate that the concern is about; empty for the cluster itself
  */
 public record Finding(
         Verdict verdict,
@@ -30,7 +36,9 @@ public record Finding(
         @Nullable FailureKind kind,
         @Nullable Throwable failure,
         Map<String, Long> figures,
-        @Nullable Advice advice) {
+        @Nullable Advice advice,
+        @Nullable Concern concern,
+        String subject) {
     private static final String HINT = "\nHINT: ";
 
     public Finding(
@@ -40,7 +48,7 @@ public record Finding(
             @Nullable String hint,
             @Nullable FailureKind kind,
             @Nullable Throwable failure) {
-        this(verdict, probe, text, hint, kind, failure, Map.of(), null);
+        this(verdict, probe, text, hint, kind, failure, Map.of(), null, null, "");
     }
 
     public Finding {
@@ -56,7 +64,7 @@ public record Finding(
 
     /** Returns a finding that a person may want to act on. For exit codes, Nagios and scripts it is OK. */
     public static Finding advice(Advice advice, String probe, String text, String hint) {
-        return new Finding(Verdict.OK, probe, text, hint, null, null, Map.of(), advice);
+        return new Finding(Verdict.OK, probe, text, hint, null, null, Map.of(), advice, null, "");
     }
 
     /** @param why what is missing for the probe, or why it did not have to run */
@@ -95,19 +103,68 @@ public record Finding(
         return new Finding(Verdict.FAIL, probe, where + text(failure), hint(failure), null, failure);
     }
 
+    public Finding about(Concern which, String what) {
+        return new Finding(verdict, probe, text, hint, kind, failure, figures, advice, which, what);
+    }
+
+    /** Returns the name by which scripts and {@code check.silence} know it. */
+    public String name() {
+        return concern != null ? concern.toString() : advice != null ? advice.toString() : probe.replace(' ', '-');
+    }
+
+    public boolean needsAPerson() {
+        return verdict == Verdict.WARN || verdict == Verdict.FAIL;
+    }
+
+    /** Whether something was skipped without which nobody can say that the cluster is protected. The hint says how to find out. */
+    public boolean leavesDoubt() {
+        return verdict == Verdict.SKIPPED && concern != null && hint != null;
+    }
+
+    /** A failure cannot be silenced. */
+    public boolean isSilencedBy(CheckRules rules) {
+        return verdict != Verdict.FAIL
+                && (advice != null || concern != null)
+                && rules.silenced().contains(name());
+    }
+
+    /** Returns the one word for all findings: FAIL, WARN, UNKNOWN or OK. */
+    public static String status(List<Finding> all) {
+        return all.stream()
+                .filter(Finding::needsAPerson)
+                .map(Finding::verdict)
+                .max(Verdict::compareTo)
+                .map(Verdict::name)
+                .orElse(all.stream().anyMatch(Finding::leavesDoubt) ? "UNKNOWN" : "OK");
+    }
+
+    /** A finding in the JSON of {@code info} and of {@code daemon status}. */
+    public record Shown(
+            String name,
+            String subject,
+            Verdict status,
+            String found,
+            @Nullable String hint) {}
+
+    public Shown shown(ClusterHints hints) {
+        return new Shown(name(), subject, verdict, hints.in(text), hint == null ? null : hints.in(hint));
+    }
+
     /** Returns the same finding with another hint. */
     public Finding withHint(String other) {
-        return new Finding(verdict, probe, text, other, kind, failure, figures, advice);
+        return new Finding(verdict, probe, text, other, kind, failure, figures, advice, concern, subject);
     }
 
     /** Returns the same finding with the numbers in its text. */
     public Finding with(Map<String, Long> known) {
-        return new Finding(verdict, probe, text, hint, kind, failure, known, advice);
+        return new Finding(verdict, probe, text, hint, kind, failure, known, advice, concern, subject);
     }
 
     /** Returns the same finding, but a failure becomes a warning. Used for things that are not required. */
     public Finding asWarning() {
-        return verdict == Verdict.FAIL ? new Finding(Verdict.WARN, probe, text, hint, null, null, figures, null) : this;
+        return verdict == Verdict.FAIL
+                ? new Finding(Verdict.WARN, probe, text, hint, null, null, figures, null, concern, subject)
+                : this;
     }
 
     /** Returns the error's message and details on one line, without its hint. */

@@ -1,5 +1,6 @@
 package io.tidemark.pipeline.check.probe;
 
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -74,5 +75,10 @@ public final class ProbeReport {
     /** Returns a report that changes each finding on its way into this one. */
     public ProbeReport changing(UnaryOperator<Finding> change) {
         return new ProbeReport(probe, finding -> add(change.apply(finding)));
+    }
+
+    /** Returns a report whose findings with this verdict are about a concern. */
+    public ProbeReport about(Verdict verdict, Concern concern, String subject) {
+        return changing(finding -> finding.verdict() == verdict ? finding.about(concern, subject) : finding);
     }
 }

@@ -1,7 +1,7 @@
 package io.tidemark.pipeline.check.probe;
 
-import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import io.tidemark.pipeline.postgres.ArchiverState;
+import io.tidemark.pipeline.postgres.PreloadedLibraries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;

@@ -48,7 +48,7 @@ public record FailoverProbe(CheckedRepository checked, Clock clock) implements P
         if (size == null || system.histories().isEmpty()) {
             return;
         }
-        ArchivedLog log = new ArchivedLog(repository.objects(), system.system(), size);
+        ArchivedLog log = system.through(repository.objects()).log(size);
         for (TimelineId timeline : system.histories()
                 .tailSet(TimelineId.of(Math.max(1, system.histories().last().number() - 10)))) {
             StoredHistory stored = awaitOptional(StoredHistory.read(repository.objects(), system.system(), timeline)

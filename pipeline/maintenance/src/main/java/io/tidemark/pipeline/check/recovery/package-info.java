@@ -1,7 +1,7 @@
 /**
- * Checks what a restore could bring back if the server were lost now: up to which moment, and from how old a backup.
- * Start with {@link io.tidemark.pipeline.check.recovery.RecoveryProbe}.
- * Flow: the backup and the WAL that a restore to now would use, found by their names -> what is missing -> findings.
+ * Checks that no failover has left commits behind, and that the store locks what is kept.
+ * Start with {@link io.tidemark.pipeline.check.recovery.FailoverProbe}.
+ * Flow: the archived timelines and the store's locks -> findings.
  * Never reads the content of WAL or packs. A restore verifies it.
  */
 @NullMarked

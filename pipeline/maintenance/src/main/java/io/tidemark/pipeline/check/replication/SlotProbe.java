@@ -7,6 +7,7 @@ import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.server.ServerAccess;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.ReceiveRules;
 import io.tidemark.pipeline.postgres.PostgresConnection;
 import io.tidemark.pipeline.postgres.SessionMode;
@@ -58,13 +59,13 @@ public record SlotProbe(ServerAccess access, Mono<ServerState> server, ReceiveRu
         boolean isExpected =
                 ours != null || receive.runner() == ReceiveRules.Runner.SERVICE || receive.connection() != null;
         if (isExpected && !state.isStandby()) {
-            findings.add(ofReceiver(receive, ours));
+            findings.add(ofReceiver(receive, ours).about(Concern.RECEIVER_STOPPED, ""));
         }
         if (state.number("max_slot_wal_keep_size").orElse(0) < 0) {
             long usual = state.number("max_wal_size").orElse(0) << 20;
             slots.stream()
                     .filter(slot -> slot.equals(ours) || !slot.isLost() && slot.retainedBytes() > usual)
-                    .map(SlotProbe::unlimited)
+                    .map(slot -> unlimited(slot).about(Concern.SLOT_FILLS_WAL, ""))
                     .forEach(findings::add);
         }
         return findings;

@@ -3,6 +3,7 @@ package io.tidemark.pipeline.check.server;
 import static io.tidemark.pipeline.control.Await.awaitOptional;
 
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.check.health.Health;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.check.probe.ServerState;
 import io.tidemark.pipeline.check.store.CheckedRepository;
@@ -36,7 +37,7 @@ record LastArchived(WalFileName file, SystemIdentifier system, Duration age) {
             return Optional.empty();
         }
         Duration age = Duration.between(time, archiver.now());
-        return age.compareTo(ArchiverProbe.LATELY) > 0
+        return age.compareTo(Health.LATELY) > 0
                 ? Optional.empty()
                 : WalFileName.parse(name)
                         .map(file -> new LastArchived(

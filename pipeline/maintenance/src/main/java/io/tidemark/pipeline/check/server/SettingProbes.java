@@ -2,6 +2,7 @@ package io.tidemark.pipeline.check.server;
 
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.ServerState;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.host.ShellLine;
 import io.tidemark.pipeline.host.ShellWord;
@@ -104,10 +105,11 @@ public final class SettingProbes {
             case "always" -> Finding.ok(name, "always: archives as a standby too");
             default ->
                 Finding.failed(
-                        name,
-                        FailureKind.USAGE,
-                        "off: no WAL is archived, and an online backup could not be restored",
-                        "ALTER SYSTEM SET archive_mode = on; then restart the server");
+                                name,
+                                FailureKind.USAGE,
+                                "off: no WAL is archived, and an online backup could not be restored",
+                                "ALTER SYSTEM SET archive_mode = on; then restart the server")
+                        .about(Concern.ARCHIVER_OFF, "");
         };
     }
 

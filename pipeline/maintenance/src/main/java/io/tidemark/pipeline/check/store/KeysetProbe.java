@@ -6,6 +6,7 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
 import io.tidemark.pipeline.config.ClusterSettings;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.keys.GenerationProblem;
 import io.tidemark.pipeline.keys.GenerationStatus;
@@ -59,7 +60,8 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
         if (failure instanceof StoreUnavailable
                 || failure instanceof StoreUnsuitable
                 || failure instanceof AccessRefused) {
-            Finding away = Finding.failed("store", repository + ": ", failure);
+            Finding away = Finding.failed("store", repository + ": ", failure)
+                    .about(Concern.REPOSITORY_UNREADABLE, repository.name());
             report.add(
                     away.hint() != null
                             ? away
@@ -69,7 +71,8 @@ public record KeysetProbe(ClusterSettings cluster, KeysetAccess access, List<Che
             return;
         }
         if (failure != null) {
-            report.add(Finding.failed(report.probe(), repository + ": ", failure));
+            report.add(Finding.failed(report.probe(), repository + ": ", failure)
+                    .about(Concern.REPOSITORY_UNREADABLE, repository.name()));
             return;
         }
 

@@ -12,7 +12,10 @@ import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Mode;
 import io.tidemark.pipeline.check.probe.Probe;
 import io.tidemark.pipeline.check.probe.ProbeReport;
+import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.Concern;
 import io.tidemark.pipeline.config.RepositoryPlace;
+import io.tidemark.pipeline.config.Requirement;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.stage.Compress;
@@ -56,7 +59,12 @@ public record StoreProbe(
             report.skip(checked + ": would put, put again, read, list and delete an object under " + PREFIX);
             return;
         }
-        checked.examine(report, this::tryStore);
+        checked.examine(
+                report.changing(one -> one.needsAPerson()
+                                && (one.verdict() == Verdict.FAIL || checked.requirement() == Requirement.OPTIONAL)
+                        ? one.about(Concern.REPOSITORY_REFUSES, checked.name())
+                        : one),
+                this::tryStore);
         if (checked.place() instanceof RepositoryPlace.Bucket bucket && bucket.singleWriter() != null) {
             report.warn(
                     checked + " does not stop writers from replacing each other's objects; only node "

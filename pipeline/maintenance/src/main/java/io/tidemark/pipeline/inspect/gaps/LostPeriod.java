@@ -36,7 +36,7 @@ public record LostPeriod(
         if (damage.isEmpty() || size == null) {
             return List.of();
         }
-        ArchivedLog log = new ArchivedLog(repository.objects(), system.system(), size);
+        ArchivedLog log = system.through(repository.objects()).log(size);
         SegmentRuns replayable = damage.replayable(system.segments(), size);
         List<LostPeriod> all = new ArrayList<>();
         for (ArchivedPath path : ArchivedPath.all(log, system)) {

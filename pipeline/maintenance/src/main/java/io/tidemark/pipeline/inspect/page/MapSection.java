@@ -25,8 +25,11 @@ final class MapSection {
 
     private final RepositoryMap repository;
     private final Markup out;
+    private final boolean isServed;
 
-    MapSection(RepositoryMap repository, Markup out) {
+    /** @param isServed whether anybody on the host can read the page. It then has no messages of errors, which name paths and addresses */
+    MapSection(RepositoryMap repository, Markup out, boolean isServed) {
+        this.isServed = isServed;
         this.repository = repository;
         this.out = out;
     }
@@ -77,9 +80,13 @@ final class MapSection {
                     "class",
                     "doubt");
         }
-        map.damage()
+        map.damage().stream()
+                .map(damage -> isServed ? "an object that a restore needs" : damage)
+                .distinct()
                 .forEach(damage -> say("Damaged: " + damage + ". Take a backup, then run tidemark verify.", "problem"));
-        map.doubts().forEach(doubt -> say(doubt, "doubt"));
+        map.doubts()
+                .forEach(doubt ->
+                        say(isServed ? doubt.split(": ", 2)[0] + ". tidemark timeline says more." : doubt, "doubt"));
         tables(map, commands);
     }
 
@@ -162,7 +169,10 @@ final class MapSection {
                         : last.passed() ? last.verdict() : "FAILED");
         out.close();
         if (last != null && !last.passed()) {
-            say("The last rehearsal has failed: " + last.problem(), "problem");
+            say(
+                    "The last rehearsal has failed: "
+                            + (isServed ? "tidemark daemon status says why." : last.problem()),
+                    "problem");
         }
     }
 

@@ -57,7 +57,7 @@ public final class RecoveryPage {
                 .close();
         out.open("body", "class", kind).open("main");
         above.accept(out);
-        maps.forEach(map -> new MapSection(map, out).write());
+        maps.forEach(map -> new MapSection(map, out, kind.equals("live")).write());
         out.open("footer").text("All times are UTC. Written by Tidemark.").close();
         out.close().own("script", SCRIPT).close().close();
         return "<!DOCTYPE html>\n" + out + "\n";

@@ -183,7 +183,14 @@ final class TimelinePicture {
         Lane lane = drawn.lane();
         title(drawn);
         double begin = lane.moments().mapToDouble(scale::x).min().orElse(MARGIN);
-        double end = lane.moments().mapToDouble(scale::x).max().orElse(MARGIN);
+        // After the last commit there may be aborts and marks. Without a gap, a restore gets past them too.
+        double end = map.newest()
+                .map(Span::until)
+                .filter(lane::isRestorable)
+                .filter(until ->
+                        lane.gaps().stream().noneMatch(gap -> gap.until().isAfter(until)))
+                .map(scale::x)
+                .orElseGet(() -> lane.moments().mapToDouble(scale::x).max().orElse(MARGIN));
         out.empty("line", "class", "life", "x1", begin, "x2", end, "y1", drawn.middle(), "y2", drawn.middle());
         for (Gap gap : lane.gaps()) {
             bar(drawn, gap.from(), gap.until(), "gap", "url(#hatch-" + size + ")");

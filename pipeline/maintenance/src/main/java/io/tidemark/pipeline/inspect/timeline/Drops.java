@@ -38,7 +38,7 @@ final class Drops {
         if (size == null) {
             return lanes;
         }
-        ArchivedLog log = new ArchivedLog(repository.objects(), system.system(), size);
+        ArchivedLog log = system.through(repository.objects()).log(size);
         int segments = (int) Math.min(searched, MOST_SEGMENTS);
         List<LogEvent> drops;
         try {

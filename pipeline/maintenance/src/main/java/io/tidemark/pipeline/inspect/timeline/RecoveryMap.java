@@ -222,6 +222,10 @@ public record RecoveryMap(
         return new RecoveryMap(at, all, doubts, abandoned, rehearsed, damage, now, span);
     }
 
+    public RecoveryMap with(Rehearsals rehearsed) {
+        return new RecoveryMap(at, lanes, doubts, abandoned, rehearsed, damage, production, window);
+    }
+
     /** Returns the recovery window of production. */
     public Optional<Span> newest() {
         return Optional.ofNullable(window);

@@ -90,7 +90,7 @@ final class SystemReader {
         this.system = system;
         this.size = size;
         this.doubts = doubts;
-        this.log = new ArchivedLog(system.objects(), system.system(), size);
+        this.log = system.log(size);
         this.damagedRecords = damagedRecords;
         this.model = reader.model(size).without(system.damage());
         this.backups = model.backups();

@@ -1,20 +1,29 @@
 package io.tidemark.pipeline.maintenance.expire;
 
+import static java.util.Objects.requireNonNull;
+
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.needs.SystemTimeline;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.RecoveryModel;
 import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
 import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
+import io.tidemark.pipeline.maintenance.retention.SystemModels;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,22 +33,26 @@ import org.jspecify.annotations.Nullable;
  * @param latest where a restore of the latest state ends; null if that is not known
  * @param lines the timelines that may be production, if the newest backups need not be theirs: some timelines were in use side by side
  *     or are abandoned, or an upgrade was rolled back
+ * @param models of each system that has complete backups, those that have expired included
  */
 record KnownTimelines(
         Production production,
         List<KnownTimeline> all,
         @Nullable SystemTimeline latest,
-        List<KnownTimeline> lines) {
+        List<KnownTimeline> lines,
+        Map<SystemIdentifier, SystemModels> models) {
     static KnownTimelines of(Repository repository, RootInfo info, @Nullable LocalSystem local) {
         SystemLives lives = new SystemLives(repository.objects(), info.systems());
         Production production = Production.ignoringStranger(lives.toChoose(List.of(lives), local), local);
         List<KnownTimeline> all = new ArrayList<>();
         List<KnownTimeline> lines = new ArrayList<>();
         SystemTimeline latest = null;
+        Map<SystemIdentifier, SystemModels> models = new HashMap<>();
         for (Inventory system : info.systems()) {
             RecoveryReader reader = new RecoveryReader(system);
             List<KnownTimeline> own = reader.knownTimelines();
             all.addAll(own);
+            models(system, reader).ifPresent(found -> models.put(system.system(), found));
             if (!production.is(system.system()) || own.isEmpty()) {
                 continue;
             }
@@ -60,6 +73,20 @@ record KnownTimelines(
                 lines.addAll(own);
             }
         }
-        return new KnownTimelines(production, all, latest, lines);
+        return new KnownTimelines(production, all, latest, lines, models);
+    }
+
+    private static Optional<SystemModels> models(Inventory system, RecoveryReader reader) {
+        List<Header> complete = system.backups().stream()
+                .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
+                .map(backup -> requireNonNull(backup.header()))
+                .toList();
+        return complete.stream()
+                .findFirst()
+                .map(any -> any.cluster().segmentSize())
+                .map(size -> {
+                    RecoveryModel stored = reader.model(size, complete);
+                    return new SystemModels(stored, stored.without(reader.allDamage(size)));
+                });
     }
 }

@@ -40,7 +40,7 @@ final class LedgerMaking {
 
     void unneeded(WalSegmentName segment) {
         Range range = last.rangeOf(segment);
-        Instant expires = range == null ? until : range.until();
+        Instant expires = range == null || until == null ? until : range.until();
         append(found, new Range(segment, segment, isOver(expires) ? null : expires));
     }
 

@@ -15,11 +15,13 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
 import io.tidemark.pipeline.catalog.holdings.RootInfo.State;
 import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.CatalogName;
+import io.tidemark.pipeline.catalog.layout.Node;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.maintenance.change.Deletion;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
 import io.tidemark.pipeline.maintenance.change.Remarks;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.sinks.ObjectName;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
@@ -69,6 +72,29 @@ public final class Repair {
                 .filter(leftover -> leftover.since().isBefore(before)));
         RootInfo.of(repository).systems().forEach(repair::removeInterrupted);
         return RepairReport.of(repository, repair.deletion, repair.givenUp, repair.kept);
+    }
+
+    /** Removes the packs of a backup that this process has ended without a manifest. */
+    public static void removeFailed(
+            Repository repository, SystemIdentifier system, BackupLabel label, MarkWriter writer) {
+        Repair repair = new Repair(repository, writer, RunMode.APPLY);
+        if (!await(repository
+                .objects()
+                .names(ObjectNames.packPrefix(system, label))
+                .hasElements())) {
+            return;
+        }
+        Supplier<Boolean> givingUp = () -> writer.giveUp(
+                repository,
+                system,
+                label,
+                awaitOptional(UnfinishedBackups.lastIntent(repository.objects(), system, label))
+                        .map(Intent::node)
+                        .orElse(new Node("unknown")));
+        if (new Reserve(repository).spending(givingUp, givingUp)
+                && repair.use(system, label, writer.clock().instant()) == null) {
+            repair.delete(system, label);
+        }
     }
 
     private void removeInterrupted(Inventory system) {
@@ -124,6 +150,11 @@ public final class Repair {
                 return "it was completed just now";
             }
         }
+        return use(system, label, now);
+    }
+
+    /** Returns who may use the packs of a backup that was given up; null if nobody does. */
+    private @Nullable String use(SystemIdentifier system, BackupLabel label, Instant now) {
         // A newer backup names this one in its intent first and then looks for its manifest, so it cannot be
         // overlooked.
         // Running backups are listed before manifests, so that one which ends in between is seen at least once.

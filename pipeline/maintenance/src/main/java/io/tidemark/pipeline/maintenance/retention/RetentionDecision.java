@@ -7,6 +7,7 @@ import io.tidemark.pipeline.catalog.needs.DatedBackup;
 import io.tidemark.pipeline.catalog.needs.KnownTimeline;
 import io.tidemark.pipeline.catalog.needs.SystemTimeline;
 import io.tidemark.pipeline.catalog.needs.WalStretch;
+import io.tidemark.pipeline.catalog.needs.WindowNeeds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +25,14 @@ import org.jspecify.annotations.Nullable;
  * @param wal the parts of WAL that are kept; they may overlap
  * @param decided the timelines that this decision covers; all WAL of other timelines is kept
  * @param anyMomentSince every moment since this time can be recovered if its WAL exists; null if there is no backup
+ * @param window the timelines of those moments, each with the backup at which the rules let it begin
  */
 public record RetentionDecision(
         List<Verdict> verdicts,
         List<WalStretch> wal,
         Set<SystemTimeline> decided,
-        @Nullable Instant anyMomentSince) {
+        @Nullable Instant anyMomentSince,
+        List<WindowNeeds.Base> window) {
 
     /**
      * The decision about one backup.
@@ -51,7 +55,7 @@ public record RetentionDecision(
     public static RetentionDecision keepingAll(List<DatedBackup> backups, String why) {
         Reasons reasons = new Reasons(backups);
         backups.forEach(backup -> reasons.add(backup, why));
-        return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), null);
+        return new RetentionDecision(reasons.verdicts(), List.of(), Set.of(), null, List.of());
     }
 
     /**
@@ -68,13 +72,32 @@ public record RetentionDecision(
                                 && stretch.touches(start, end));
     }
 
+    /** Returns the kept backups, the oldest first. */
+    public List<DatedBackup> kept() {
+        return verdicts.stream().filter(Verdict::kept).map(Verdict::backup).toList();
+    }
+
+    /** Returns a decision that keeps one more backup, and more WAL. */
+    RetentionDecision keeping(DatedBackup backup, String why, List<WalStretch> more) {
+        return new RetentionDecision(
+                verdicts.stream()
+                        .map(own -> own.kept() || !own.backup().equals(backup)
+                                ? own
+                                : new Verdict(backup, /* kept= */ true, List.of(why)))
+                        .toList(),
+                Stream.concat(wal.stream(), more.stream()).distinct().toList(),
+                decided,
+                anyMomentSince,
+                window);
+    }
+
     /** Returns a decision that also keeps what another one keeps on the way to one timeline. */
     RetentionDecision and(RetentionDecision other, KnownTimeline line) {
         return and(other, "for timeline " + line.timeline().number() + ", ", stretch -> stretch.onTheWayTo(line));
     }
 
     /** Returns a decision that also keeps what the policy keeps if only the sound backups count. */
-    public RetentionDecision andOfSound(RetentionDecision other) {
+    RetentionDecision andOfSound(RetentionDecision other) {
         return and(other, "without the damaged backups, ", stretch -> stretch);
     }
 
@@ -98,6 +121,7 @@ public record RetentionDecision(
                         .toList(),
                 both,
                 decided,
-                anyMomentSince);
+                anyMomentSince,
+                Stream.concat(window.stream(), other.window.stream()).distinct().toList());
     }
 }

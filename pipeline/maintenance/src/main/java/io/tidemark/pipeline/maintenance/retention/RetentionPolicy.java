@@ -63,6 +63,11 @@ public final class RetentionPolicy {
         return rules.isPolicy();
     }
 
+    /** Whether a person has set a window. Otherwise it begins with the oldest backup that a rule keeps. */
+    boolean hasWindow() {
+        return rules.window() != null;
+    }
+
     /** Returns how long a backup can be brought back after no rule keeps it any more. */
     public Duration grace() {
         return rules.grace();
@@ -86,10 +91,10 @@ public final class RetentionPolicy {
         keepByNumber(counted, reasons);
         keepByCalendar(counted, reasons);
         Instant begin = keepByTime(counted, reasons);
-        WindowNeeds window = new WindowNeeds(begin, counted, timelines, production);
+        List<WindowNeeds.Base> window = new WindowNeeds(begin, counted, timelines, production).bases();
         List<WalStretch> wal = new ArrayList<>();
         Instant since = begin;
-        for (WindowNeeds.Base base : window.bases()) {
+        for (WindowNeeds.Base base : window) {
             base.backups()
                     .forEach(backup ->
                             reasons.add(backup, "recovery to moments since " + words(begin) + " begins with it"));
@@ -104,7 +109,7 @@ public final class RetentionPolicy {
                 wal.addAll(ownWal(backup, timelines));
             }
         }
-        return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), since);
+        return new RetentionDecision(reasons.verdicts(), wal, decided(backups, timelines, doubtful), since, window);
     }
 
     /**
@@ -128,7 +133,7 @@ public final class RetentionPolicy {
      * Returns the WAL that makes a backup consistent. If its timeline was left in its last segment, only the next timeline has that
      * segment whole.
      */
-    private static List<WalStretch> ownWal(DatedBackup backup, List<KnownTimeline> timelines) {
+    static List<WalStretch> ownWal(DatedBackup backup, List<KnownTimeline> timelines) {
         return Stream.concat(
                         Stream.of(backup.timeline()),
                         timelines.stream()

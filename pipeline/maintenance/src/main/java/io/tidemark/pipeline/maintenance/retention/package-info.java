@@ -3,7 +3,7 @@
  * Start with {@link io.tidemark.pipeline.maintenance.retention.RetentionPolicy}, which returns a {@link
  * io.tidemark.pipeline.maintenance.retention.RetentionDecision}.
  * Flow: complete backups, timelines, the time -> rules by number, by calendar and by time, the recovery window -> reasons for each backup,
- * parts of WAL.
+ * parts of WAL -> RetentionProof adds what a restore would miss.
  * Never removes anything itself, and always keeps the newest backup, whatever the clocks say.
  * Source: docs/operate/schedules.md.
  */

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.failure.FailureKind;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,11 @@ final class ClosureProbeTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings() {
-        return Probing.findings("closure", new ClosureProbe(fixture.checked()));
+        List<Finding> all = new ArrayList<>(Probing.findings("closure", new ClosureProbe(fixture.checked())));
+        all.addAll(Probing.health("closure", fixture.checked()));
+        return all.stream().anyMatch(Finding::needsAPerson)
+                ? all.stream().filter(Finding::needsAPerson).toList()
+                : all;
     }
 
     private Finding only() {

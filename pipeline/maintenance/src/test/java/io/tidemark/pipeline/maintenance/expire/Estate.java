@@ -288,6 +288,10 @@ public final class Estate {
     }
 
     static ExpiryReport expire(Repository repository, RetentionPolicy policy, MarkWriter writer, RunMode mode) {
-        return Expiry.run(repository, () -> RootInfo.of(repository), null, policy, writer, mode);
+        return new Expiry(repository, null, policy, writer, mode).run(RootInfo.of(repository), null);
+    }
+
+    ExpiryReport expire(BackupLabel label, RetentionPolicy policy) {
+        return new Expiry(repository, null, policy, writer(), RunMode.APPLY).run(RootInfo.of(repository), label);
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,17 +28,11 @@ final class SlotFiles {
     /** Returns the bytes by the names of the slots, without those that keep no WAL. Blocks. */
     static SortedMap<String, Long> retainedBytes(Path dataDirectory) {
         SortedMap<String, Long> retained = new TreeMap<>();
-        try (DirectoryStream<Path> slots = Files.newDirectoryStream(dataDirectory.resolve("pg_replslot"), "[!.]*")) {
-            for (Path slot : slots) {
-                String name = String.valueOf(slot.getFileName());
-                Lsn restart = name.matches(ReplicationSlot.NAME) ? restart(slot.resolve("state")) : Lsn.INVALID;
-                if (restart.isValid()) {
-                    retained.put(
-                            name,
-                            Math.max(
-                                    0,
-                                    PgControl.read(dataDirectory).checkpoint().distanceFrom(restart)));
-                }
+        try {
+            for (Map.Entry<String, Lsn> slot : restarts(dataDirectory).entrySet()) {
+                retained.put(
+                        slot.getKey(),
+                        Math.max(0, PgControl.read(dataDirectory).checkpoint().distanceFrom(slot.getValue())));
             }
         } catch (IOException | DirectoryIteratorException | TidemarkException rewrittenOrNewer) {
             // The next look has the figures again.
@@ -45,10 +40,26 @@ final class SlotFiles {
         return retained;
     }
 
+    /** Returns from where on each of these slots keeps WAL. Fails if one cannot be read. */
+    static SortedMap<String, Lsn> restarts(Path dataDirectory) throws IOException {
+        SortedMap<String, Lsn> restarts = new TreeMap<>();
+        try (DirectoryStream<Path> slots = Files.newDirectoryStream(dataDirectory.resolve("pg_replslot"), "[!.]*")) {
+            for (Path slot : slots) {
+                String name = String.valueOf(slot.getFileName());
+                Lsn restart = name.matches(ReplicationSlot.NAME) ? restart(slot.resolve("state")) : Lsn.INVALID;
+                if (restart.isValid()) {
+                    restarts.put(name, restart);
+                }
+            }
+        }
+        return restarts;
+    }
+
     private static Lsn restart(Path file) throws IOException {
         ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.nativeOrder());
-        return state.limit() >= RESTART_LSN + Long.BYTES && state.getInt(0) == MAGIC
-                ? new Lsn(state.getLong(RESTART_LSN))
-                : Lsn.INVALID;
+        if (state.limit() < RESTART_LSN + Long.BYTES || state.getInt(0) != MAGIC) {
+            throw new IOException(file + " is not the state of a replication slot");
+        }
+        return new Lsn(state.getLong(RESTART_LSN));
     }
 }

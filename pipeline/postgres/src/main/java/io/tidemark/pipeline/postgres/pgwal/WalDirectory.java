@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param written end of the last segment that the server has finished; null if there is none yet
  * @param archiver whether the primary that runs on the directory archives at all
  * @param slots how many bytes of WAL each replication slot kept at the last checkpoint
+ * @param givenUp the last segment that a person has given up since the last backup on this host; null for none
  */
 public record WalDirectory(
         WaitingWal waiting,
@@ -34,14 +35,15 @@ public record WalDirectory(
         long sizeBytes,
         @Nullable Lsn written,
         ArchiverProcess archiver,
-        Map<String, Long> slots) {
+        Map<String, Long> slots,
+        @Nullable WalSegmentName givenUp) {
     public WalDirectory {
         slots = Map.copyOf(slots);
     }
 
     /** For a directory whose server cannot be seen. */
     public WalDirectory(WaitingWal waiting, long freeBytes, long sizeBytes, @Nullable Lsn written) {
-        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of());
+        this(waiting, freeBytes, sizeBytes, written, ArchiverProcess.UNKNOWN, Map.of(), null);
     }
 
     private static final String READY = ".ready";
@@ -56,11 +58,17 @@ public record WalDirectory(
         Path status = wal.resolve("archive_status");
         TreeSet<String> first = new TreeSet<>();
         WalSegmentName newest = null;
+        TreeSet<WalSegmentName> givenUp = new TreeSet<>();
         long files = 0;
         long segments = 0;
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(status)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
+                if (name.endsWith(GivenUpWal.SUFFIX)) {
+                    WalFileName.parse(name.replace(GivenUpWal.SUFFIX, ""))
+                            .flatMap(WalFileName::segment)
+                            .ifPresent(givenUp::add);
+                }
                 boolean ready = name.endsWith(READY);
                 if (!ready && !name.endsWith(DONE)) {
                     continue;
@@ -91,7 +99,13 @@ public record WalDirectory(
                 store.getTotalSpace(),
                 written(dataDirectory, newest == null || size == null ? null : newest.end(size)),
                 ArchiverProcess.of(dataDirectory, Path.of("/proc")),
-                SlotFiles.retainedBytes(dataDirectory));
+                SlotFiles.retainedBytes(dataDirectory),
+                givenUp.pollLast());
+    }
+
+    /** Returns up to where the server takes its WAL for archived; null if that is not known. */
+    public @Nullable Lsn done() {
+        return written == null ? null : written.plus(-waiting.bytes());
     }
 
     /** A server with {@code archive_mode = off} notes no finished segment. But all segments before its last checkpoint are finished. */

@@ -3,7 +3,6 @@ package io.tidemark.pipeline.catalog.damage;
 import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitEach;
 
-import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
@@ -13,12 +12,10 @@ import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.failure.KeysFailed;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.ObjectMissing;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Finds the segments of one system in which archiving has noticed a damaged record. Replay ends there. A caller that looks again and again
@@ -26,19 +23,28 @@ import java.util.TreeSet;
  */
 public final class BadRecordSearch {
     private final SortedSet<WalSegmentName> found = new TreeSet<>();
-    private final Map<TimelineId, Searched> searched = new HashMap<>();
-
-    /** @param segments how many the span had. If that changes, the span is searched again */
-    private record Searched(LogSpan span, long segments) {}
+    private SegmentRuns searched = new SegmentRuns();
+    private long skipped;
+    private boolean wasLimited;
 
     /** Adds a segment that the caller has found by itself. */
     public void add(WalSegmentName segment) {
         found.add(segment);
     }
 
-    /** Makes the next search begin anew. What was found stays known. */
+    /** Makes the next search begin anew, unless the first one took several rounds. What was found stays known. */
     public void searchAgain() {
-        searched.clear();
+        searched = wasLimited ? searched : new SegmentRuns();
+    }
+
+    /** Makes the next search ask a segment again, because its object is new. */
+    public void searchAgain(WalSegmentName segment) {
+        searched.remove(segment);
+    }
+
+    /** Returns how many segments the last search has left for the next one. */
+    public long skipped() {
+        return skipped;
     }
 
     /**
@@ -46,37 +52,37 @@ public final class BadRecordSearch {
      *
      * @param way the spans of the path, the oldest first
      * @param stored the segments that have their normal names. Only those were inspected
+     * @param mayAsk whether a segment that the index does not know may be asked now
      */
-    public List<WalSegmentName> along(ArchivedLog log, List<LogSpan> way, SegmentRuns stored) {
-        List<LogSpan> spans = way.stream()
-                .flatMap(span -> stored
-                        .from(span.first())
-                        .filter(all -> span.contains(all.first()))
-                        .map(all -> new LogSpan(all.first(), span.contains(all.last()) ? all.last() : span.last()))
-                        .stream())
+    public List<WalSegmentName> along(
+            ArchivedLog log, List<LogSpan> way, SegmentRuns stored, Predicate<WalSegmentName> mayAsk) {
+        WalSegmentSize size = log.segmentSize();
+        List<LogSpan> unknown = way.stream()
+                .flatMap(span -> span.runs(size, LogSpan.Order.OLDEST_FIRST))
+                .filter(run -> stored.count(run) > 0 && searched.count(run) < run.count(size))
+                .filter(run -> run.names(size, LogSpan.Order.NEWEST_FIRST)
+                        .anyMatch(one -> stored.contains(one) && !searched.contains(one)))
                 .toList();
-        List<LogSpan> unknown = spans.stream()
-                .flatMap(span -> rest(span, stored, log.segmentSize()).stream())
-                .toList();
+        SegmentRuns left = new SegmentRuns();
+        Predicate<WalSegmentName> asking = segment -> {
+            boolean may = mayAsk.test(segment);
+            if (!may) {
+                left.add(segment, 0);
+            }
+            return may;
+        };
         awaitEach(
-                log.ofListed(stored::contains).ofInspected().backwards(unknown, BadRecordSearch::mayBeDamaged),
+                log.ofListed(one -> stored.contains(one) && !searched.contains(one))
+                        .asking(asking)
+                        .ofInspected()
+                        .backwards(unknown, BadRecordSearch::mayBeDamaged),
                 segment -> found.add(segment.segment()));
-        spans.forEach(span -> searched.put(span.timeline(), new Searched(span, stored.count(span))));
+        unknown.forEach(run -> searched.take(stored, run));
+        left.names(size).forEach(searched::remove);
+        skipped = left.names(size).count();
+        wasLimited |= skipped > 0;
         found.removeIf(segment -> !isStillDamaged(log, segment));
         return List.copyOf(found);
-    }
-
-    /** Returns the part of a span that was not searched before. */
-    private Optional<LogSpan> rest(LogSpan span, SegmentRuns stored, WalSegmentSize size) {
-        Searched before = searched.get(span.timeline());
-        if (before == null
-                || !before.span().contains(span.first())
-                || stored.count(before.span()) != before.segments()) {
-            return Optional.of(span);
-        }
-        return before.span().contains(span.last())
-                ? Optional.empty()
-                : Optional.of(new LogSpan(before.span().last().next(size), span.last()));
     }
 
     private static boolean mayBeDamaged(LogFacts facts) {

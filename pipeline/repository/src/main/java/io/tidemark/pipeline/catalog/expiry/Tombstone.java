@@ -17,6 +17,12 @@ import java.time.Instant;
  * @param reason for people
  */
 public record Tombstone(BackupLabel label, int round, Instant marked, Instant until, String reason) {
+    /** The reason if a person has named the backup. No {@code keep-…} rule brings such a backup back. */
+    public static final String BY_LABEL = "it was expired by its label";
+
+    public boolean isByLabel() {
+        return reason.equals(BY_LABEL);
+    }
 
     /** Returns a line of JSON as UTF-8. */
     public byte[] write() {

@@ -165,8 +165,7 @@ public final class BackupClosure {
             if (listed.add(segment.run())) {
                 awaitEach(
                         looked.list(ObjectNames.runPrefix(system.system(), segment)),
-                        object -> ObjectNames.parse(object.name())
-                                .ifPresent(name -> there.add(name, object.sizeBytes())));
+                        object -> ObjectNames.parse(object.name()).ifPresent(name -> there.add(name, object)));
             }
             if (!there.all.contains(segment) && !isOnALaterTimeline(segment)) {
                 missing.add("WAL segment " + segment);

@@ -27,9 +27,11 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.layout.TimelineMark;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.IndexKeeper;
+import io.tidemark.pipeline.catalog.log.ListedWal;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
 import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
@@ -141,7 +143,7 @@ public final class Inventory {
     }
 
     private void add(CatalogName name, StoredObject object, BiConsumer<SystemIdentifier, CatalogName> others) {
-        wal.get().add(name, object.sizeBytes());
+        wal.get().add(name, object);
         labels.get().add(name, object);
         requireFew(Math.max(wal.get().timelineCount(), labels.get().count()));
         if (name instanceof TimelineMark) {
@@ -169,6 +171,8 @@ public final class Inventory {
         same.heads.value = heads.value;
         same.backups.value = backups.value;
         same.damage.value = damage.value;
+        same.rivals.value = rivals.value;
+        same.rivalWal.value = rivalWal.value;
         return same;
     }
 
@@ -216,10 +220,7 @@ public final class Inventory {
         StoredWal listed = new StoredWal();
         // Pieces are deleted after their segment was archived, so in this order no WAL is missed.
         listed.listStreamed(new StreamedSegments(objects, system));
-        list(
-                ObjectNames.walPrefix(system),
-                listed::timelineCount,
-                (name, object) -> listed.add(name, object.sizeBytes()));
+        list(ObjectNames.walPrefix(system), listed::timelineCount, (name, object) -> listed.add(name, object));
         listed.countStreamed(new StreamedSegments(objects, system), this::segmentSize);
         return listed;
     }
@@ -417,7 +418,16 @@ public final class Inventory {
         WalSegmentSize known = segmentSize();
         return known == null
                 ? 0
-                : new IndexKeeper(new ArchivedLog(objects, system, known))
-                        .update(normalSegments().spans(known), most);
+                : new IndexKeeper(log(known)).update(normalSegments().spans(known), most);
+    }
+
+    /** Returns a new log of the listed WAL. */
+    public ArchivedLog log(WalSegmentSize segmentSize) {
+        return log(new StoredSegments(objects, system).withStreamed(segmentSize), segmentSize);
+    }
+
+    /** Does the same with another reader of the segments. */
+    public ArchivedLog log(StoredSegments reader, WalSegmentSize segmentSize) {
+        return new ArchivedLog(objects, reader, segmentSize, new ListedWal(segments(), streamed(), wal.get().versions));
     }
 }

@@ -18,6 +18,7 @@ import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.StreamPiece;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.log.WalVersions;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.segments.StoredHistory;
 import io.tidemark.pipeline.catalog.segments.StreamedSegments;
@@ -26,6 +27,7 @@ import io.tidemark.pipeline.catalog.spans.SegmentRuns;
 import io.tidemark.pipeline.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.catalog.timeline.WalReach;
 import io.tidemark.pipeline.failure.TidemarkException;
+import io.tidemark.sinks.StoredObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,7 @@ final class StoredWal {
     final SegmentRuns named = new SegmentRuns();
     final SortedSet<TimelineId> histories = new TreeSet<>();
     StreamedWal streamed = new StreamedWal();
+    WalVersions versions = new WalVersions();
     private final SortedMap<TimelineId, Counts> counts = new TreeMap<>();
     private @Nullable WalSegmentName lastPartial;
 
@@ -75,7 +78,9 @@ final class StoredWal {
     }
 
     /** Ignores names that are not WAL. */
-    void add(CatalogName name, long sizeBytes) {
+    void add(CatalogName name, StoredObject object) {
+        long sizeBytes = object.sizeBytes();
+        versions.add(name, object);
         StreamPiece piece = StreamedSegments.pieceOf(name);
         if (piece != null) {
             streamed.add(piece);
@@ -182,6 +187,7 @@ final class StoredWal {
         later.histories.addAll(histories);
         later.counts.putAll(counts);
         later.streamed = pieces;
+        later.versions = versions;
         archived.forEach(segment -> {
             later.normal.add(segment, 0);
             later.all.add(segment, 0);

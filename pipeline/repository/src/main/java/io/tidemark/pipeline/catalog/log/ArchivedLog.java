@@ -76,16 +76,17 @@ public final class ArchivedLog {
         PASSED_OVER
     }
 
+    /** For a caller that has not listed the WAL. A search then lists the directories that the index describes. */
     public ArchivedLog(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        this(objects, new StoredSegments(objects, system).withStreamed(size), size);
+        this(objects, new StoredSegments(objects, system).withStreamed(size), size, null);
     }
 
-    public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size) {
+    public ArchivedLog(SealedObjects objects, StoredSegments segments, WalSegmentSize size, @Nullable ListedWal wal) {
         this.objects = objects;
         this.system = segments.system();
         this.size = size;
         this.segments = segments;
-        this.index = new LogIndex(objects, system);
+        this.index = new LogIndex(objects, system, wal);
         this.uninspected = Uninspected.READ;
         this.listed = any -> true;
         this.asked = any -> true;
@@ -195,9 +196,11 @@ public final class ArchivedLog {
      * @param spans of one path through the timelines, in the requested order
      */
     public Flux<SegmentLog> search(List<LogSpan> spans, LogSpan.Order order, LogQuestion question) {
+        boolean isLong = spans.stream().mapToLong(span -> span.count(size)).sum()
+                > (long) RUNS_AT_ONCE * size.segmentsPerLogId();
         return Flux.fromIterable(spans)
                 .transform(inTurn(span -> Flux.fromStream(() -> span.runs(size, order)), 1))
-                .transform(sideBySideInOrder(run -> known(run, question), RUNS_AT_ONCE, 1))
+                .transform(sideBySideInOrder(run -> known(run, question, isLong), RUNS_AT_ONCE, 1))
                 .transform(inTurn(run -> segments(run, order, question), 1))
                 .filter(found -> question.mayBeIn(found.facts()));
     }
@@ -214,24 +217,12 @@ public final class ArchivedLog {
         return search(reversed, LogSpan.Order.NEWEST_FIRST, question);
     }
 
-    /** Segments of one directory, with what the index knows about them. */
-    private record KnownRun(LogSpan span, Map<WalSegmentName, IndexLine> segments) {}
-
-    /** Returns empty if the index knows all segments of the directory, and none of them can contain the answer. */
-    private Mono<KnownRun> known(LogSpan span, LogQuestion question) {
-        if (!segments.haveFirstContents(span.names(size, LogSpan.Order.OLDEST_FIRST))) {
-            return Mono.just(new KnownRun(span, Map.of()));
-        }
+    /** Returns empty if none of the directory's segments can contain the answer. */
+    private Mono<KnownRun> known(LogSpan span, LogQuestion question, boolean isLong) {
         String run = span.first().run();
-        return index.of(span.timeline())
-                .flatMap(contents -> index.group(contents, LogIndex.group(run))
-                        .filter(group -> !group.isWithout(question, size))
-                        .filter(group -> {
-                            RunLog known = group.run(run);
-                            return known == null || !known.isComplete(size) || question.mayBeIn(known.facts());
-                        })
-                        .flatMap(group -> index.lines(contents, run).defaultIfEmpty(Map.of()))
-                        .map(segments -> new KnownRun(span, segments)));
+        return segments.haveFirstContents(span.names(size, LogSpan.Order.OLDEST_FIRST))
+                ? KnownRun.of(index, span, size, question, isLong ? LogIndex.group(run) : run)
+                : Mono.just(KnownRun.unknown(span));
     }
 
     /**
@@ -248,7 +239,7 @@ public final class ArchivedLog {
                     IndexLine known = run.segments().get(segment);
                     return listed.test(segment)
                             && (known == null
-                                    ? asked.test(segment)
+                                    ? run.mayExist().test(segment) && asked.test(segment)
                                     : question.mayBeIn(known.log().facts()));
                 })
                 .transform(sideBySideInOrder(
@@ -327,7 +318,7 @@ public final class ArchivedLog {
         boolean indexed = isNormal(segment) && !form.isEncrypted() && !form.isStreamed();
         Instant archived = archived(segment, facts);
         return Mono.justOrEmpty(LogFactsField.of(facts))
-                .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment) : Mono.empty()))
+                .switchIfEmpty(Mono.defer(() -> indexed ? index.segment(segment, archived) : Mono.empty()))
                 .map(found -> new SegmentLog(segment, archived, found))
                 .switchIfEmpty(Mono.defer(() -> uninspected == Uninspected.READ || form.isStreamed()
                         ? inspected(segment)

@@ -1,18 +1,17 @@
 package io.tidemark.pipeline.catalog.log;
 
+import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.pipeline.control.Await.awaitDone;
-import static io.tidemark.pipeline.control.Await.awaitList;
-import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.layout.CatalogName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.spans.StreamedWal;
 import java.util.List;
-import reactor.core.publisher.Flux;
 
 /**
  * Lets the archiver keep the index up to date. A day's WAL that is not indexed would cost each plan of a restore thousands of requests, and
@@ -37,20 +36,17 @@ public record ArchiverIndex(SystemIdentifier system, WalSegmentSize size) {
      * @return how many directories were added; fails with the store's errors
      */
     public int update(SealedObjects objects, WalSegmentName newest) {
-        ArchivedLog log = new ArchivedLog(objects, system, size);
-        awaitDone(log.index().requireAccess());
+        awaitDone(new LogIndex(objects, system).requireAccess());
         long earlier = Math.min(number(newest), 2 * EVERY - 1);
         WalSegmentName first =
                 WalSegmentName.of(newest.timeline(), newest.start(size).plus(-earlier * size.bytes()), size);
-        return new IndexKeeper(log).update(spans(objects, new LogSpan(first, newest)), Integer.MAX_VALUE);
-    }
-
-    /** Returns the segments in the directories of a span, each as a span of its own. */
-    private List<LogSpan> spans(SealedObjects objects, LogSpan span) {
-        return awaitList(Flux.fromStream(span.runs(size, LogSpan.Order.OLDEST_FIRST))
-                .transform(inTurn(run -> objects.names(ObjectNames.runPrefix(system, run.first())), 1))
-                .mapNotNull(name -> ObjectNames.parse(name).orElse(null))
-                .ofType(CatalogName.Segment.class)
-                .map(name -> new LogSpan(name.segment(), name.segment())));
+        List<String> directories = new LogSpan(first, newest)
+                .runs(size, LogSpan.Order.OLDEST_FIRST)
+                .map(run -> ObjectNames.runPrefix(system, run.first()))
+                .toList();
+        ListedWal wal = await(ListedWal.of(objects, directories, new StreamedWal()));
+        wal.segments().leaveOut(size);
+        return new IndexKeeper(new ArchivedLog(objects, new StoredSegments(objects, system), size, wal))
+                .update(wal.segments().spans(size), Integer.MAX_VALUE);
     }
 }

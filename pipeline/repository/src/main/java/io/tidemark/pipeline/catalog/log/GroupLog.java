@@ -29,7 +29,7 @@ final class GroupLog {
     }
 
     static ByteBuffer text(String group, List<RunLog> runs) {
-        RunLog all = new RunLog(group, 0, LogFacts.NONE);
+        RunLog all = new RunLog(group, 0, LogFacts.NONE, 0);
         for (RunLog run : runs) {
             all = all.and(run);
         }
@@ -55,7 +55,18 @@ final class GroupLog {
         return line.substring(BEGINNING.length(), end);
     }
 
-    /** Whether it is certain that no segment of these directories contains the answer. */
+    /** Whether this describes exactly the listed segments of all its directories. */
+    boolean isCurrent(WalVersions listed) {
+        return all != null && all.version() == listed.of(all.run());
+    }
+
+    /** Does the same for one directory. */
+    boolean isCurrent(WalVersions listed, String name) {
+        RunLog known = run(name);
+        return known != null && known.version() == listed.of(name);
+    }
+
+    /** Whether all segments of these directories are described, and none of them contains the answer. */
     boolean isWithout(LogQuestion question, WalSegmentSize size) {
         return all != null && all.segments() == DIRECTORIES * size.segmentsPerLogId() && !question.mayBeIn(all.facts());
     }
@@ -80,5 +91,9 @@ final class GroupLog {
             }
         }
         return runs;
+    }
+
+    boolean has(String run) {
+        return lines.containsKey(run);
     }
 }

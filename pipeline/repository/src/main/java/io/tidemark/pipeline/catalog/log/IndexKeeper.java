@@ -13,13 +13,11 @@ import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.log.LogIndex.Contents;
 import io.tidemark.pipeline.catalog.log.LogIndex.Counted;
-import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
-import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.sinks.ObjectName;
 import io.tidemark.sinks.StoredObject;
-import java.util.HashMap;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +26,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Adds new segments to the index, so that later questions need not request each segment's facts. It adds only segments that were
+ * Adds new and replaced segments to the index, so that later questions need not request each segment's facts. It adds only segments that were
  * inspected when they were archived, so it never reads a segment. One use.
  */
 public final class IndexKeeper {
@@ -47,7 +44,10 @@ public final class IndexKeeper {
 
     private final ArchivedLog log;
     private final WalSegmentSize size;
-    private final Map<String, RunLog> added = new HashMap<>();
+    private int added;
+
+    /** The directories that were read because their group does not describe them as they are. */
+    private final NavigableMap<String, RunLog> changed = new TreeMap<>();
 
     public IndexKeeper(ArchivedLog log) {
         this.log = log;
@@ -71,22 +71,20 @@ public final class IndexKeeper {
             return 0;
         }
         Set<TimelineId> uninspected = new HashSet<>();
-        for (Map.Entry<String, List<LogSpan>> run : runs.descendingMap().entrySet()) {
-            TimelineId timeline = run.getValue().get(0).timeline();
-            if (added.size() < most
-                    && !uninspected.contains(timeline)
-                    && !add(
-                            run.getKey(),
-                            run.getValue(),
-                            run.getKey().equals(runs.lastKey()) ? MOST_NEW_SEGMENTS : 1)) {
-                uninspected.add(timeline);
-            }
+        for (String group :
+                runs.descendingKeySet().stream().map(LogIndex::group).distinct().toList()) {
+            runs.subMap(group, true, group + "~", false).descendingMap().forEach((run, spans) -> {
+                TimelineId timeline = spans.get(0).timeline();
+                if (added < most
+                        && !uninspected.contains(timeline)
+                        && !add(run, spans, run.equals(runs.lastKey()) ? MOST_NEW_SEGMENTS : 1)) {
+                    uninspected.add(timeline);
+                }
+            });
+            group(group, runs.lastKey().startsWith(group) ? MOST_NEW_RUNS : 2);
+            changed.clear();
         }
-        runs.keySet().stream()
-                .map(LogIndex::group)
-                .distinct()
-                .forEach(group -> group(group, runs.lastKey().startsWith(group) ? MOST_NEW_RUNS : 2));
-        return added.size();
+        return added;
     }
 
     private long count(List<LogSpan> spans) {
@@ -96,22 +94,32 @@ public final class IndexKeeper {
     /** Returns false if the directory was archived by a version that did not inspect segments. So were all older ones. */
     private boolean add(String run, List<LogSpan> spans, int leastNew) {
         Contents contents = await(log.index().of(spans.get(0).timeline()));
+        ListedWal wal = await(log.index().listing(spans.get(0).timeline(), LogIndex.group(run)));
+        GroupLog group = await(log.index().group(contents, LogIndex.group(run)));
         Counted before = contents.runs().get(run);
-        if (count(spans) - (before == null ? 0 : before.count()) < leastNew) {
+        if (before != null && (group.isCurrent(wal.versions()) || group.isCurrent(wal.versions(), run))) {
             return true;
         }
+        Map<WalSegmentName, IndexLine> old =
+                awaitOptional(log.index().lines(contents, run)).orElse(Map.of());
         Map<WalSegmentName, IndexLine> segments =
-                new TreeMap<>(awaitOptional(log.index().lines(contents, run)).orElse(Map.of()));
+                new TreeMap<>(await(log.index().current(old, spans.get(0).first(), wal)));
+        boolean isStale = segments.size() < old.size();
+        if (!isStale && count(spans) - segments.size() < leastNew) {
+            if (!segments.isEmpty()) {
+                changed.put(run, RunLog.of(run, segments.values()));
+            }
+            return true;
+        }
         Map<ObjectName, StoredObject> listed = await(
                 ListedMetadata.listing(log.objects(), log.system(), spans.get(0).first()));
-        // A segment may have expired since the listing. One that is corrupt is left out, and searches then meet it
-        // themselves.
+        // A segment may have expired since the listing. Searches ask one that is corrupt or has a second name.
         List<Optional<IndexLine>> read = awaitList(Flux.fromIterable(LogSpan.names(spans, size)
                         .filter(name -> !segments.containsKey(name))
                         .toList())
                 .transform(sideBySideInOrder(
-                        name -> line(name, listed.get(ObjectNames.segment(log.system(), name)))
-                                .singleOptional()
+                        name -> Mono.justOrEmpty(listed.get(ObjectNames.segment(log.system(), name)))
+                                .flatMap(object -> line(name, object).singleOptional())
                                 .onErrorComplete(Unreadable::isAboutOneObject),
                         REQUESTS_AT_ONCE,
                         1))
@@ -122,80 +130,45 @@ public final class IndexKeeper {
         read.stream()
                 .map(Optional::orElseThrow)
                 .forEach(one -> segments.put(one.log().segment(), one));
-        if (segments.size() > (before == null ? 0 : before.count())) {
-            awaitDone(log.index().keepRun(run, List.copyOf(segments.values())));
-            forget(before);
-            added.put(run, joined(run, segments));
+        if (!segments.isEmpty() && (isStale || !read.isEmpty())) {
+            awaitDone(log.index().keepRun(run, List.copyOf(segments.values()), before));
+            changed.put(run, RunLog.of(run, segments.values()));
+            added++;
         }
         return true;
     }
 
-    /**
-     * Emits the line about a segment; empty if the segment was never inspected.
-     *
-     * @param object has the segment's normal name; null if there is none
-     */
-    private Mono<IndexLine> line(WalSegmentName segment, @Nullable StoredObject object) {
-        Mono<IndexLine> ofOtherForm = new StoredSegments(log.objects(), log.system())
-                .find(segment)
-                .filter(form -> !form.isEncrypted())
-                .flatMap(form -> described(segment, form.facts()))
-                .map(IndexLine::new);
-        return object == null
-                ? ofOtherForm
-                : log.objects()
-                        .exactly()
-                        .facts(object)
-                        .flatMap(facts -> described(segment, facts).map(found -> IndexLine.of(found, facts, object)))
-                        .onErrorResume(Unreadable::isAboutOneObject, why -> ofOtherForm);
+    /** Emits the line about a segment; empty if the segment was never inspected. */
+    private Mono<IndexLine> line(WalSegmentName segment, StoredObject object) {
+        return log.objects().exactly().facts(object).flatMap(facts -> {
+            Instant archived = ArchivedLog.archived(segment, facts);
+            return Mono.justOrEmpty(LogFactsField.of(facts))
+                    .switchIfEmpty(Mono.defer(() -> log.index().segment(segment, archived)))
+                    .map(found -> IndexLine.of(new SegmentLog(segment, archived, found), facts, object));
+        });
     }
 
-    private Mono<SegmentLog> described(WalSegmentName segment, Facts facts) {
-        return Mono.justOrEmpty(LogFactsField.of(facts))
-                .switchIfEmpty(Mono.defer(() -> log.index().segment(segment)))
-                .map(found -> new SegmentLog(segment, ArchivedLog.archived(segment, facts), found));
-    }
-
-    private static RunLog joined(String run, Map<WalSegmentName, IndexLine> lines) {
-        return RunLog.of(run, lines.values().stream().map(IndexLine::log).toList());
-    }
-
-    /** Writes the object about 256 directories again, if enough of them are new. */
+    /** Writes the object about 256 directories again, if enough of them are new or have changed. */
     private void group(String group, int leastNew) {
         Contents contents =
                 await(log.index().of(WalSegmentName.parse(group + "0000000000").timeline()));
-        Map<String, Integer> counts = new TreeMap<>();
-        contents.runs().subMap(group, group + "~").forEach((run, object) -> counts.put(run, object.count()));
-        added.values().stream()
-                .filter(run -> run.run().startsWith(group))
-                .forEach(run -> counts.put(run.run(), run.segments()));
-        Counted before = contents.groups().get(group);
-        int known = before == null ? 0 : before.count();
-        if (counts.values().stream().mapToInt(count -> count).sum() - known
-                <= (leastNew - 1) * size.segmentsPerLogId()) {
+        GroupLog before = await(log.index().group(contents, group));
+        List<String> unknown = contents.runs().subMap(group, group + "~").keySet().stream()
+                .filter(run -> !before.has(run) && !changed.containsKey(run))
+                .toList();
+        if (unknown.size() + changed.size() < leastNew) {
             return;
         }
-        Map<String, RunLog> runs =
-                new TreeMap<>(await(log.index().group(contents, group)).runs());
-        runs.values().forEach(run -> counts.remove(run.run(), run.segments()));
+        Map<String, RunLog> runs = new TreeMap<>(before.runs());
+        runs.putAll(changed);
         awaitEach(
-                Flux.fromIterable(counts.keySet())
+                Flux.fromIterable(unknown)
                         .transform(sideBySideInOrder(
-                                run -> Mono.justOrEmpty(added.get(run))
-                                        .switchIfEmpty(
-                                                log.index().lines(contents, run).map(lines -> joined(run, lines))),
+                                run -> log.index().lines(contents, run).map(lines -> RunLog.of(run, lines.values())),
                                 REQUESTS_AT_ONCE,
                                 1)),
                 run -> runs.put(run.run(), run));
-        if (runs.values().stream().mapToInt(RunLog::segments).sum() > known) {
-            awaitDone(log.index().keepGroup(group, List.copyOf(runs.values())));
-            forget(before);
-        }
-    }
-
-    private void forget(@Nullable Counted replaced) {
-        if (replaced != null) {
-            awaitDone(log.objects().forget(replaced.name()));
-        }
+        awaitDone(log.index()
+                .keepGroup(group, List.copyOf(runs.values()), contents.groups().get(group)));
     }
 }

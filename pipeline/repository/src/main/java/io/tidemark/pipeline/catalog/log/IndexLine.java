@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What the index says about one segment.
  *
  * @param metadata the other fields of the segment's metadata. Null if they are too long, or if an earlier version wrote the line
- * @param version of the object that has this metadata; null without metadata
+ * @param version of the object that this line describes; null if that is not known
  */
 record IndexLine(
         SegmentLog log,
@@ -27,13 +27,11 @@ record IndexLine(
     static IndexLine of(SegmentLog log, Facts facts, StoredObject object) {
         JsonObject metadata = facts.json();
         metadata.remove(LogFactsField.FACT);
-        return metadata.toString().length() > MOST_CHARACTERS
-                ? new IndexLine(log)
-                : new IndexLine(log, metadata, version(object));
+        return new IndexLine(log, metadata.toString().length() > MOST_CHARACTERS ? null : metadata, version(object));
     }
 
     /** Returns a text that changes if somebody replaces the object. */
-    private static String version(StoredObject object) {
+    static String version(StoredObject object) {
         return object.sizeBytes() + "@" + object.modified().toEpochMilli();
     }
 
@@ -46,11 +44,15 @@ record IndexLine(
     /** Returns the metadata of an object. Empty if it was replaced since, or if this line lacks something that replay depends on. */
     Optional<Facts> factsOf(StoredObject object) {
         if (metadata == null
-                || !version(object).equals(version)
+                || !describes(object)
                 || log.facts().isCut(LogFacts.Part.DAMAGE)
                 || log.facts().isCut(LogFacts.Part.TABLESPACE_CHANGES)) {
             return Optional.empty();
         }
         return Optional.of(LogFactsField.into(Facts.parse(object.name().value(), metadata.toString()), log.facts()));
+    }
+
+    boolean describes(@Nullable StoredObject object) {
+        return object != null && version(object).equals(version);
     }
 }

@@ -28,6 +28,8 @@ final class IndexText {
             json.add(LOG, FactsJson.write(one.facts()));
             if (line.metadata() != null) {
                 json.add(METADATA, line.metadata());
+            }
+            if (line.version() != null) {
                 json.addProperty(VERSION, line.version());
             }
             return json;
@@ -39,6 +41,7 @@ final class IndexText {
             JsonObject json = new JsonObject();
             json.addProperty("run", one.run());
             json.addProperty("segments", one.segments());
+            json.addProperty(VERSION, Long.toHexString(one.version()));
             json.add(LOG, FactsJson.write(one.facts()));
             return json;
         });
@@ -72,7 +75,10 @@ final class IndexText {
                 json -> new RunLog(
                         json.get("run").getAsString(),
                         json.get("segments").getAsInt(),
-                        FactsJson.read(json.getAsJsonObject(LOG))));
+                        FactsJson.read(json.getAsJsonObject(LOG)),
+                        json.has(VERSION)
+                                ? Long.parseUnsignedLong(json.get(VERSION).getAsString(), 16)
+                                : RunLog.UNBOUND));
     }
 
     private static <T> ByteBuffer lines(List<T> all, Function<T, JsonElement> write) {

@@ -5,9 +5,12 @@ import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.sealed.Facts;
+import io.tidemark.pipeline.catalog.sealed.PutReceipt;
 import io.tidemark.pipeline.catalog.sealed.SealedBody;
 import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.spans.StreamedWal;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.sinks.AccessRefused;
 import io.tidemark.sinks.ObjectName;
@@ -19,6 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -33,7 +38,11 @@ final class LogIndex {
     private static final int COMPRESSION_LEVEL = 3;
 
     private final SealedObjects objects;
+    private final SystemIdentifier system;
     private final String root;
+    private final Map<String, Mono<ListedWal>> listings = new ConcurrentHashMap<>();
+    private final @Nullable ListedWal listed;
+    private final Mono<StreamedWal> streamed;
     private final Map<TimelineId, Mono<Contents>> contents = new ConcurrentHashMap<>();
     private final Map<String, Mono<GroupLog>> groups = new ConcurrentHashMap<>();
 
@@ -45,16 +54,56 @@ final class LogIndex {
      */
     record Contents(TreeMap<String, Counted> runs, TreeMap<String, Counted> groups) {}
 
-    /** @param count how many segments the object describes; the object with the most is used */
+    /** @param count how many segments the object describes, or more if it has replaced a larger one. The highest number is used */
     record Counted(ObjectName name, int count) {}
 
     LogIndex(SealedObjects objects, SystemIdentifier system) {
+        this(objects, system, null);
+    }
+
+    /** @param listed null if the caller has not listed the WAL */
+    LogIndex(SealedObjects objects, SystemIdentifier system, @Nullable ListedWal listed) {
+        this.system = system;
+        this.listed = listed;
+        this.streamed = Flux.defer(new StreamedSegments(objects, system)::pieces)
+                .collect(StreamedWal::new, StreamedWal::add)
+                .onErrorReturn(AccessRefused.class, new StreamedWal())
+                .cache();
         this.objects = objects;
         this.root = "log/" + LogFacts.INSPECTOR + "/" + system + "/";
     }
 
     static String group(String run) {
         return run.substring(0, GROUP_DIGITS);
+    }
+
+    /**
+     * Emits a listing of the WAL, which is made only once. Pieces are deleted after their segment was archived, so they are listed first.
+     *
+     * @param directories the name of a directory, or of a group
+     */
+    Mono<ListedWal> listing(TimelineId timeline, String directories) {
+        return listed != null
+                ? Mono.just(listed)
+                : listings.computeIfAbsent(
+                        ObjectNames.walPrefix(system, timeline) + directories,
+                        prefix -> streamed.flatMap(pieces -> ListedWal.of(objects, List.of(prefix), pieces))
+                                .cache());
+    }
+
+    /** Emits those lines of one directory whose objects are still the same. */
+    Mono<Map<WalSegmentName, IndexLine>> current(
+            Map<WalSegmentName, IndexLine> lines, WalSegmentName any, ListedWal wal) {
+        if (lines.isEmpty() || WalVersions.of(lines.values()) == wal.versions().of(any.run())) {
+            return Mono.just(lines);
+        }
+        return ListedMetadata.listing(objects, system, any).map(found -> {
+            Map<WalSegmentName, IndexLine> same = new TreeMap<>(lines);
+            same.values()
+                    .removeIf(line -> !line.describes(
+                            found.get(ObjectNames.segment(system, line.log().segment()))));
+            return same;
+        });
     }
 
     /** Fails with {@link AccessRefused} if this identity may not read the index. That takes one request. */
@@ -114,36 +163,58 @@ final class LogIndex {
                 });
     }
 
-    /** Returns what was found when a segment was read; empty if it never was. */
-    Mono<LogFacts> segment(WalSegmentName segment) {
+    /**
+     * Returns what was found when a segment was read; empty if it never was.
+     *
+     * @param archived from the segment's own metadata. It tells the segment from an earlier one of the same name
+     */
+    Mono<LogFacts> segment(WalSegmentName segment, Instant archived) {
         return read(one(segment), IndexText::segments)
-                .flatMap(found -> Mono.justOrEmpty(
-                        found.stream().map(line -> line.log().facts()).findFirst()));
+                .flatMapIterable(lines -> lines)
+                .map(IndexLine::log)
+                .filter(known -> known.archived().equals(archived))
+                .map(SegmentLog::facts)
+                .next();
     }
 
     Mono<Void> keep(SegmentLog segment) {
+        ObjectName name = one(segment.segment());
+        Mono<PutReceipt> put =
+                Mono.defer(() -> put(name, IndexText.ofSegments(List.of(new IndexLine(segment))), segment.archived()));
         // A user who may only read gets the same answer, but the next question takes as long again.
-        return put(one(segment.segment()), IndexText.ofSegments(List.of(new IndexLine(segment))), segment.archived())
+        return put.ofType(PutReceipt.Conflict.class)
+                .flatMap(stale -> objects.forget(name).then(put))
+                .then()
                 .onErrorComplete();
     }
 
-    /** @param segments all segments of the directory, in order */
-    Mono<Void> keepRun(String run, List<IndexLine> segments) {
+    /**
+     * @param segments all segments of the directory, in order
+     * @param before the object that this one replaces
+     */
+    Mono<Void> keepRun(String run, List<IndexLine> segments, @Nullable Counted before) {
         int most = Math.max(4, 8192 / segments.size());
         List<IndexLine> shortened =
                 segments.stream().map(one -> one.shortened(most)).toList();
         return put(
-                ObjectNames.index(root + "runs/" + run + "." + segments.size()),
-                IndexText.ofSegments(shortened),
-                segments.get(segments.size() - 1).log().archived());
+                        next("runs/" + run, segments.size(), before),
+                        IndexText.ofSegments(shortened),
+                        segments.get(segments.size() - 1).log().archived())
+                .then(forget(before));
     }
 
-    Mono<Void> keepGroup(String group, List<RunLog> runs) {
+    Mono<Void> keepGroup(String group, List<RunLog> runs, @Nullable Counted before) {
         int segments = runs.stream().mapToInt(RunLog::segments).sum();
-        return put(
-                ObjectNames.index(root + "groups/" + group + "." + segments),
-                GroupLog.text(group, runs),
-                Instant.EPOCH);
+        return put(next("groups/" + group, segments, before), GroupLog.text(group, runs), Instant.EPOCH)
+                .then(forget(before));
+    }
+
+    private ObjectName next(String path, int segments, @Nullable Counted before) {
+        return ObjectNames.index(root + path + "." + Math.max(segments, before == null ? 0 : before.count() + 1));
+    }
+
+    private Mono<Void> forget(@Nullable Counted replaced) {
+        return replaced == null ? Mono.empty() : objects.forget(replaced.name());
     }
 
     private ObjectName one(WalSegmentName segment) {
@@ -151,14 +222,13 @@ final class LogIndex {
     }
 
     /** @param written taken from the content, not from the clock, so that two processes write identical objects */
-    private Mono<Void> put(ObjectName name, ByteBuffer text, Instant written) {
+    private Mono<PutReceipt> put(ObjectName name, ByteBuffer text, Instant written) {
         return objects.put(
-                        name,
-                        SealedBody.ofBytes(
-                                text,
-                                digest -> Facts.of("index", digest, written, "tidemark"),
-                                objects.compress(COMPRESSION_LEVEL)))
-                .then();
+                name,
+                SealedBody.ofBytes(
+                        text,
+                        digest -> Facts.of("index", digest, written, "tidemark"),
+                        objects.compress(COMPRESSION_LEVEL)));
     }
 
     private <T> Mono<T> read(ObjectName name, Function<ByteBuffer, T> parse) {

@@ -2,31 +2,35 @@ package io.tidemark.pipeline.catalog.log;
 
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.wal.log.LogFacts;
-import java.util.List;
+import java.util.Collection;
 
 /**
  * Joined facts of the segments in one directory.
  *
  * @param run name of the directory, 16 hexadecimal digits
  * @param segments number of segments that were joined
+ * @param version as {@link WalVersions} has it for those segments
  */
-record RunLog(String run, int segments, LogFacts facts) {
+record RunLog(String run, int segments, LogFacts facts, long version) {
+    /** The version of a description that does not name one. It fits no listing. */
+    static final long UNBOUND = 1;
+
     /** The longest list that is kept. If there is more, the segments' own facts are needed. */
     private static final int MOST = 32;
 
-    static RunLog of(String run, List<SegmentLog> segments) {
+    static RunLog of(String run, Collection<IndexLine> segments) {
         LogFacts all = LogFacts.NONE;
-        for (SegmentLog segment : segments) {
-            all = all.and(segment.facts().withoutCheckpoints().shortened(MOST), MOST);
+        for (IndexLine line : segments) {
+            all = all.and(line.log().facts().withoutCheckpoints().shortened(MOST), MOST);
         }
-        return new RunLog(run, segments.size(), all);
+        return new RunLog(run, segments.size(), all, WalVersions.of(segments));
     }
 
     RunLog and(RunLog next) {
-        return new RunLog(run, segments + next.segments, facts.and(next.facts, MOST));
+        return new RunLog(run, segments + next.segments, facts.and(next.facts, MOST), version + next.version);
     }
 
-    /** Whether the directory is complete, so that this description stays true: objects never change. */
+    /** Whether this describes every segment that the directory can have. */
     boolean isComplete(WalSegmentSize size) {
         return segments == size.segmentsPerLogId();
     }

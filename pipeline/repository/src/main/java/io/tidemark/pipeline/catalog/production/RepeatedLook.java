@@ -4,7 +4,6 @@ import static io.tidemark.pipeline.control.Await.await;
 import static io.tidemark.sinks.InTurn.inTurn;
 
 import io.tidemark.crypto.postgres.TimelineId;
-import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.pipeline.catalog.Repository;
 import io.tidemark.pipeline.catalog.Systems;
 import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
@@ -14,11 +13,6 @@ import io.tidemark.pipeline.catalog.layout.BackupLabel;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.layout.RehearsalName;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
-import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
-import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
-import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
-import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
-import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
 import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +24,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -63,23 +59,10 @@ public final class RepeatedLook {
     private final Map<SystemIdentifier, WalTail> tails = new HashMap<>();
     private final Map<SystemIdentifier, BadRecordSearch> damagedRecords = new HashMap<>();
     private Instant searchedAnew = Instant.MIN;
+    private Instant newestObject = Instant.MAX;
     private @Nullable LocalSystem lastLocal;
     private @Nullable SystemIdentifier production;
     private @Nullable Outlook last;
-
-    /**
-     * @param window that of production; null if the repository has nothing of it
-     * @param doubt why a restore of the latest state would ask a person to choose, and what ends that; null if it would not
-     */
-    public record Outlook(
-            Production production,
-            @Nullable RecoveryWindow window,
-            Rehearsals rehearsals,
-            @Nullable String doubt) {
-        private List<WalSegmentName> missing() {
-            return window == null ? List.of() : window.missing();
-        }
-    }
 
     /** Returns the last answer if the repository is large and the answer is recent. It is for a caller that knows of nothing new. */
     public Optional<Outlook> recent(Instant now) {
@@ -87,7 +70,7 @@ public final class RepeatedLook {
                 .filter(any -> !isSmall && !now.isBefore(looked) && now.isBefore(looked.plus(RECENT)));
     }
 
-    /** Fails with the store's errors, and as {@link RecoveryReader#window()} does. */
+    /** Fails with the store's errors. */
     public Outlook at(Repository repository, @Nullable LocalSystem local, Instant now) {
         looked = now;
         Outlook before = last;
@@ -109,7 +92,7 @@ public final class RepeatedLook {
                 grown |= earlier == null || earlier.digest() != tail.digest();
             }
         }
-        if (before != null && !grown && isSame(local)) {
+        if (before != null && !grown && isSame(local) && before.isExamined()) {
             last = before;
             return before;
         }
@@ -129,17 +112,24 @@ public final class RepeatedLook {
     private Outlook listEverything(Repository repository, @Nullable LocalSystem local, Instant now) {
         listed = Instant.MIN;
         tails.clear();
-        // The index may have learnt about segments that were too many to be asked.
+        // Somebody may have replaced a segment by an object with an older date.
         if (now.isBefore(searchedAnew) || !now.isBefore(searchedAnew.plus(EVERYTHING))) {
             searchedAnew = now;
             damagedRecords.values().forEach(BadRecordSearch::searchAgain);
         }
         Map<String, Long> seen = new HashMap<>();
         AtomicLong count = new AtomicLong();
+        AtomicReference<Instant> newest = new AtomicReference<>(Instant.MIN);
         AtomicLong digest = new AtomicLong();
         systems = Inventory.ofListing(
                 repository.store().list("").doOnNext(object -> {
                     count.incrementAndGet();
+                    newest.accumulateAndGet(object.modified(), BinaryOperator.maxBy(Instant::compareTo));
+                    if (object.modified().isAfter(newestObject)) {
+                        Optional.ofNullable(ObjectNames.archivedSegment(object.name()))
+                                .ifPresent(segment ->
+                                        damagedRecords.values().forEach(search -> search.searchAgain(segment)));
+                    }
                     digest.addAndGet(object.hashCode());
                     if (isRecord(object)) {
                         seen.put(object.name().value(), (long) object.hashCode());
@@ -150,7 +140,9 @@ public final class RepeatedLook {
         systems.forEach(system -> {
             system.backups();
             system.segmentSize();
+            system.rivalWal();
         });
+        newestObject = Objects.requireNonNull(newest.get());
 
         isSmall = count.get() <= ONE_PAGE;
         listed = now;
@@ -231,22 +223,13 @@ public final class RepeatedLook {
     }
 
     private Outlook outlook(Repository repository, @Nullable LocalSystem local, Instant now) {
-        List<Inventory> all = systems(repository);
-        Production found = new SystemLives(repository.objects(), all).production(local);
-        Optional<RecoveryReader> reader = found.among(all)
-                .map(system -> new RecoveryReader(
-                        system, damagedRecords.computeIfAbsent(system.system(), first -> new BadRecordSearch())));
-        Optional<String> doubt = found.warning()
-                .filter(any -> found.isInDoubt())
-                .or(() -> reader.map(RecoveryReader::inUse)
-                        .filter(TimelinesInUse::isUndecided)
-                        .map(inUse -> ParallelTimelines.summary(inUse.newest().orElseThrow(), inUse.parallel())
-                                + "; run `tidemark check`"));
-        Outlook outlook = new Outlook(
-                found,
-                reader.map(RecoveryReader::window).orElse(null),
-                Rehearsals.ifAllowed(repository.objects(), now, found::isSubjectOf),
-                doubt.orElse(null));
+        Outlook outlook = Outlook.of(
+                repository.objects(),
+                systems(repository),
+                local,
+                now,
+                system -> damagedRecords.computeIfAbsent(system, first -> new BadRecordSearch()));
+        Production found = outlook.production();
         production = found.current() == null ? null : found.current().system();
         lastLocal = local;
         last = outlook;

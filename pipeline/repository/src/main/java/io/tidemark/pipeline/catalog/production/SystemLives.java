@@ -143,7 +143,7 @@ public final class SystemLives {
             return life;
         }
         SegmentRuns wal = RecoveryReader.wal(system, size, List.of());
-        WalTimes times = new WalTimes(system.objects(), system.system(), size);
+        WalTimes times = new WalTimes(system.log(size));
         // Try several segments, because the first may be corrupt.
         for (WalSegmentName segment : wal.names(size).limit(3).toList()) {
             Facts first = times.facts(segment).orElse(null);

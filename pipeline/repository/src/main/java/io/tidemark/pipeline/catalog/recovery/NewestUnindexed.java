@@ -2,10 +2,9 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.ArchiverIndex;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.sealed.SegmentForm;
 import io.tidemark.pipeline.catalog.segments.StoredSegments;
 import java.util.HashMap;
@@ -24,12 +23,14 @@ final class NewestUnindexed implements StoredSegments.Shortcut {
 
     private final Set<WalSegmentName> admitted = new HashSet<>();
     private final Map<WalSegmentName, Mono<SegmentForm>> answers = new HashMap<>();
-    private boolean hasRefused;
 
     /** Returns a log that remembers the answers of the admitted segments. */
-    ArchivedLog log(SealedObjects objects, SystemIdentifier system, WalSegmentSize size) {
-        return new ArchivedLog(
-                objects, new StoredSegments(objects, system).withStreamed(size).with(this), size);
+    ArchivedLog log(Inventory system, WalSegmentSize size) {
+        return system.log(
+                new StoredSegments(system.objects(), system.system())
+                        .withStreamed(size)
+                        .with(this),
+                size);
     }
 
     /** Whether a search may ask this segment. It is the test for {@link ArchivedLog#asking}. */
@@ -37,13 +38,8 @@ final class NewestUnindexed implements StoredSegments.Shortcut {
         if (admitted.size() < MOST) {
             admitted.add(segment);
         }
-        hasRefused |= !admitted.contains(segment);
-        return admitted.contains(segment);
-    }
 
-    /** Whether a search has skipped a segment because of the limit. */
-    synchronized boolean hasRefused() {
-        return hasRefused;
+        return admitted.contains(segment);
     }
 
     @Override

@@ -2,12 +2,11 @@ package io.tidemark.pipeline.catalog.recovery;
 
 import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
-import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
 import io.tidemark.pipeline.catalog.log.ArchivedLog;
 import io.tidemark.pipeline.catalog.log.Commits;
 import io.tidemark.pipeline.catalog.manifest.BackupOrigin;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
-import io.tidemark.pipeline.catalog.sealed.SealedObjects;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.catalog.text.TargetTime;
 import io.tidemark.pipeline.catalog.timeline.TimelinePath;
@@ -30,8 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class ParallelTimelines {
 
-    private final SealedObjects objects;
-    private final SystemIdentifier system;
+    private final Inventory system;
     private final Function<TimelineId, Optional<Instant>> unarchived;
     private final Timelines timelines;
     private final List<Header> backups;
@@ -54,11 +52,8 @@ public final class ParallelTimelines {
 
     /** @param unarchived returns the last commit of a timeline that only the cluster has which a restore replaces */
     public ParallelTimelines(
-            SealedObjects objects,
-            SystemIdentifier system,
-            RecoveryModel model,
-            Function<TimelineId, Optional<Instant>> unarchived) {
-        this.objects = objects;
+            Inventory system, RecoveryModel model, Function<TimelineId, Optional<Instant>> unarchived) {
+
         this.system = system;
         this.unarchived = unarchived;
         this.timelines = model.timelines();
@@ -67,7 +62,7 @@ public final class ParallelTimelines {
 
     /** Returns the timelines that were in use beside a path, oldest first. Abandoned ones are left out. */
     List<Parallel> beside(TimelinePath path) {
-        TimelineStart start = new TimelineStart(objects, system, timelines.size());
+        TimelineStart start = new TimelineStart(system.objects(), system.system(), timelines.size());
         List<Parallel> found = new ArrayList<>();
         for (TimelineId timeline : new TreeSet<>(timelines.forksFrom(path))) {
             path.after(timeline)
@@ -137,7 +132,7 @@ public final class ParallelTimelines {
 
     /** True also if that is not known. */
     private boolean isArchivedAfter(WalSegmentName segment, Instant time) {
-        return new WalTimes(objects, system, timelines.size())
+        return new WalTimes(system.log(timelines.size()))
                 .facts(segment)
                 .flatMap(WalTimes::written)
                 .map(time::isBefore)
@@ -145,7 +140,7 @@ public final class ParallelTimelines {
     }
 
     private Optional<String> commitAfter(LogSpan span, Instant time) {
-        ArchivedLog log = new ArchivedLog(objects, system, timelines.size());
+        ArchivedLog log = system.log(timelines.size());
         Map.Entry<WalSegmentName, Instant> last = Commits.last(log, span).orElse(Map.entry(span.first(), Instant.MIN));
         if (last.getValue().isAfter(time)) {
             return Optional.of("its last commit is from " + TargetTime.setting(last.getValue()));

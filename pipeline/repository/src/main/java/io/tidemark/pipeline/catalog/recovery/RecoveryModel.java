@@ -11,12 +11,10 @@ import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.RefusedForSafety;
 import io.tidemark.pipeline.wal.TimelineHistory;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Says where a recovery of one system can go, from its backups and the names of its WAL. It does no I/O. */
 public record RecoveryModel(Timelines timelines, List<Header> backups) {
@@ -80,24 +78,60 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
                 .collect(Collectors.joining(", "));
     }
 
+    /** Returns the backups with which a recovery along a path can begin, in the order in which they end. Their WAL may be missing. */
+    public List<Header> candidates(TimelinePath path) {
+        return backups.stream()
+                .filter(path::contains)
+                .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
+                .toList();
+    }
+
+    /** Returns the way to a timeline. Without its history file, only its own backups lead there. */
+    public TimelinePath pathTo(TimelineId timeline) {
+        return timelines.path(timeline).orElseGet(() -> TimelinePath.of(TimelineHistory.none(timeline)));
+    }
+
+    /** Whether a backup has the WAL that it needs itself. If its timeline was left in its last segment, only the next timeline has that. */
+    public boolean restores(Header backup) {
+        return Stream.concat(Stream.of(backup.timeline()), timelines.newestFirst().stream())
+                .anyMatch(timeline -> restores(backup, pathTo(timeline)));
+    }
+
+    /** Does the same for one path. */
+    public boolean restores(Header backup, TimelinePath path) {
+        return path.contains(backup)
+                && timelines.isWhole(backup, path)
+                && backups.stream().anyMatch(one -> one.label().equals(backup.label()));
+    }
+
+    /** Whether a recovery from a backup can stop at a position on a path. */
+    public boolean reaches(Header backup, TimelinePath path, Lsn position) {
+        Lsn stop = backup.stop().lsn();
+        return !stop.isAfter(position)
+                && restores(backup, path)
+                && (stop.equals(position) || !end(backup, path).isBefore(position));
+    }
+
+    /** Returns where a recovery from a backup meets the first gap, or the end of the WAL. */
+    public Lsn end(Header backup, TimelinePath path) {
+        return timelines.reach(path, backup.redo()).lastPosition(timelines.size());
+    }
+
     /** Empty if no backup on the path can be restored. */
     Optional<Reach> reach(TimelinePath path) {
-        Map<Header, Lsn> ends = new HashMap<>();
-        backups.stream()
-                .filter(path::contains)
-                .forEach(backup -> ends.put(backup, WalReach.unbroken(path, backup, timelines.wal())));
-        List<Header> whole = backups.stream()
-                .filter(backup -> ends.containsKey(backup) && timelines.isWhole(backup, path))
-                .sorted(Comparator.comparing(backup -> backup.stop().lsn()))
+        List<Header> whole = candidates(path).stream()
+                .filter(backup -> timelines.isWhole(backup, path))
                 .toList();
         if (whole.isEmpty()) {
             return Optional.empty();
         }
         Header last = whole.get(whole.size() - 1);
+        Lsn end = WalReach.unbroken(path, last, timelines.wal());
         return Optional.of(new Reach(
                 whole,
                 whole.stream()
-                        .filter(backup -> Objects.equals(ends.get(backup), ends.get(last)))
+                        .filter(backup ->
+                                WalReach.unbroken(path, backup, timelines.wal()).equals(end))
                         .toList(),
                 timelines.reach(path, last.redo())));
     }
@@ -108,11 +142,9 @@ public record RecoveryModel(Timelines timelines, List<Header> backups) {
      * @param needed the WAL before this position must be there. It is before {@code position} if another timeline has a copy of the rest
      */
     public Optional<Header> firstReaching(TimelineId timeline, Lsn position, Lsn needed) {
-        TimelinePath path = timelines.path(timeline).orElseGet(() -> TimelinePath.of(TimelineHistory.none(timeline)));
-        return backups.stream()
-                .filter(backup -> path.contains(backup)
-                        && !backup.stop().lsn().isAfter(position)
-                        && timelines.replays(backup, path, needed))
+        TimelinePath path = pathTo(timeline);
+        return candidates(path).stream()
+                .filter(backup -> !backup.stop().lsn().isAfter(position) && timelines.replays(backup, path, needed))
                 // PostgreSQL asks for the history file of every timeline on the way.
                 .filter(backup -> path.legs().stream()
                         .map(TimelinePath.Leg::timeline)

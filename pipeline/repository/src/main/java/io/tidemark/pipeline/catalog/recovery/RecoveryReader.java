@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link RecoveryModel} of one system from its inventory, and adds the times that only the WAL has. For one thread. */
 public final class RecoveryReader {
-    /** How many segments that the index does not know are asked for their metadata at most. */
-    public static final int MOST_UNINDEXED = NewestUnindexed.MOST;
-
     private final Inventory system;
     private final List<Header> backups;
     private final Map<TimelineId, StoredHistory> histories;
@@ -63,6 +60,11 @@ public final class RecoveryReader {
 
     /** Returns a new model with all WAL that is stored or streamed, also if it is known to be corrupt. */
     public RecoveryModel model(WalSegmentSize size) {
+        return model(size, backups);
+    }
+
+    /** Does the same with other backups than the kept ones. */
+    public RecoveryModel model(WalSegmentSize size, List<Header> backups) {
         return new RecoveryModel(
                 new Timelines(
                                 histories,
@@ -73,19 +75,21 @@ public final class RecoveryReader {
                 backups);
     }
 
+    /** Returns the remembered damage, and the damaged records of all timelines. This asks every segment that the index does not know. */
+    public KnownDamage allDamage(WalSegmentSize size) {
+        SegmentRuns stored = system.normalSegments().copy();
+        stored.leaveOut(size);
+        return system.damage().blocking(damagedRecords.along(log(size), stored.spans(size), stored, any -> true));
+    }
+
     /** Returns the log of the system. All who ask this reader share what has been read of its index. */
     public ArchivedLog log(WalSegmentSize size) {
-        return logs.computeIfAbsent(size, first -> unindexed.log(system.objects(), system.system(), size));
+        return logs.computeIfAbsent(size, first -> unindexed.log(system, size));
     }
 
     /** Whether a search through all WAL may ask a segment that is not indexed. All searches of this reader share one limit. */
     public boolean mayAsk(WalSegmentName segment) {
         return unindexed.admits(segment);
-    }
-
-    /** Whether so many segments are not indexed that some were not asked for damaged records. */
-    public boolean hasSkippedSegments() {
-        return unindexed.hasRefused();
     }
 
     private RecoveryModel model() {
@@ -114,7 +118,8 @@ public final class RecoveryReader {
     /** Returns the period along one path. Corrupt backups, corrupt WAL and segments with a damaged record count as missing. */
     private RecoveryWindow window(RecoveryModel model, TimelinePath path) {
         WalSegmentSize size = model.timelines().size();
-        KnownDamage damage = system.damage().blocking(withDamagedRecords(model, path));
+        List<WalSegmentName> records = withDamagedRecords(model, path);
+        KnownDamage damage = system.damage().blocking(records);
         RecoveryModel.Reach reach = model.without(damage).reach(path).orElse(null);
         if (reach == null) {
             return nothing(model.timelines().wal(), size);
@@ -151,7 +156,10 @@ public final class RecoveryReader {
                 missing,
                 newestWal(model.timelines().wal()),
                 size,
-                damage.findings().size());
+                damage.findings().size(),
+                wal,
+                damagedRecords.skipped(),
+                records);
     }
 
     private List<WalSegmentName> withDamagedRecords(RecoveryModel model, TimelinePath path) {
@@ -161,7 +169,7 @@ public final class RecoveryReader {
                 .min(Comparator.naturalOrder())
                 .map(first -> model.timelines().along(path, first, LogSpan.END))
                 .orElse(List.of());
-        return damagedRecords.along(log(model.timelines().size()).asking(this::mayAsk), way, system.normalSegments());
+        return damagedRecords.along(log(model.timelines().size()), way, system.normalSegments(), this::mayAsk);
     }
 
     private RecoveryWindow nothing(SegmentRuns wal, @Nullable WalSegmentSize size) {
@@ -175,7 +183,10 @@ public final class RecoveryReader {
                 List.of(),
                 newestWal(wal),
                 size,
-                system.damage().findings().size());
+                system.damage().findings().size(),
+                null,
+                0,
+                List.of());
     }
 
     private @Nullable WalSegmentName newestWal(SegmentRuns wal) {
@@ -194,8 +205,7 @@ public final class RecoveryReader {
         }
         RecoveryModel model = model();
         TimelinePath newest = model.newest();
-        ParallelTimelines search =
-                new ParallelTimelines(system.objects(), system.system(), model, timeline -> Optional.empty());
+        ParallelTimelines search = new ParallelTimelines(system, model, timeline -> Optional.empty());
         List<ParallelTimelines.Parallel> parallel = search.beside(newest);
         List<TimelinesInUse.Line> lines = parallel.isEmpty()
                 ? List.of()

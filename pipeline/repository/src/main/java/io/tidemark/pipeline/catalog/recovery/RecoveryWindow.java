@@ -3,6 +3,7 @@ package io.tidemark.pipeline.catalog.recovery;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param newestWal the last segment; null if there is none
  * @param segmentSize null if there is no backup that says it
  * @param damagedObjects how many objects that restores need are remembered as corrupt or missing
+ * @param replay the WAL from the newest backup on; null if there is no backup
+ * @param unexamined how many segments were not asked for damaged records. Each of them may end the period
+ * @param damagedRecords the segments after the oldest backup in which archiving has found one
  */
 public record RecoveryWindow(
         SystemIdentifier system,
@@ -31,7 +35,10 @@ public record RecoveryWindow(
         List<WalSegmentName> missing,
         @Nullable WalSegmentName newestWal,
         @Nullable WalSegmentSize segmentSize,
-        int damagedObjects) {
+        int damagedObjects,
+        @Nullable WalReach replay,
+        long unexamined,
+        List<WalSegmentName> damagedRecords) {
     public RecoveryWindow {
         missing = List.copyOf(missing);
     }
@@ -44,13 +51,37 @@ public record RecoveryWindow(
     /** Returns the same period without gaps, for a caller who knows that nothing is missing. */
     public RecoveryWindow withoutGaps() {
         return new RecoveryWindow(
-                system, backups, lastBackup, from, until, archived, List.of(), newestWal, segmentSize, damagedObjects);
+                system,
+                backups,
+                lastBackup,
+                from,
+                until,
+                archived,
+                List.of(),
+                newestWal,
+                segmentSize,
+                damagedObjects,
+                replay,
+                unexamined,
+                damagedRecords);
     }
 
     /** Returns the same period for a caller who knows that the last segment was written long before it was archived. */
     public RecoveryWindow archived(Instant earlier) {
         return new RecoveryWindow(
-                system, backups, lastBackup, from, until, earlier, missing, newestWal, segmentSize, damagedObjects);
+                system,
+                backups,
+                lastBackup,
+                from,
+                until,
+                earlier,
+                missing,
+                newestWal,
+                segmentSize,
+                damagedObjects,
+                replay,
+                unexamined,
+                damagedRecords);
     }
 
     /** Returns the beginning of a period for a text with whole seconds. It is rounded up, so that a restore accepts it. */

@@ -106,4 +106,9 @@ public record Rehearsals(@Nullable Rehearsal last, @Nullable Rehearsal lastPasse
                 lastPassed != null && counts.test(lastPassed) ? lastPassed : null,
                 at);
     }
+
+    /** Returns the reading with the later rehearsal. */
+    public Rehearsals orNewer(Rehearsals other) {
+        return other.last != null && (last == null || other.last.finished().isAfter(last.finished())) ? other : this;
+    }
 }

@@ -72,7 +72,16 @@ public final class SealedObjects {
 
     private SealedObjects(
             SealedObjects other, SealedReading reading, EncryptedSegments encryptedSegments, DamageWitness witness) {
-        this.store = other.store;
+        this(other, other.store, reading, encryptedSegments, witness);
+    }
+
+    private SealedObjects(
+            SealedObjects other,
+            ObjectStore store,
+            SealedReading reading,
+            EncryptedSegments encryptedSegments,
+            DamageWitness witness) {
+        this.store = store;
         this.keys = other.keys;
         this.cpu = other.cpu;
         this.reading = reading;
@@ -92,6 +101,11 @@ public final class SealedObjects {
      */
     public SealedObjects withoutDigests() {
         return new SealedObjects(this, reading.withoutDigests(), encryptedSegments, witness);
+    }
+
+    /** Returns the same objects, which are stored through a decorator of their store. */
+    public SealedObjects storedThrough(ObjectStore decorator) {
+        return new SealedObjects(this, decorator, reading, encryptedSegments, witness);
     }
 
     public SealedObjects witnessedBy(DamageWitness other) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -87,6 +88,19 @@ public final class SegmentRuns {
                     made.storedBytes() + after.getValue().storedBytes());
         }
         put(made);
+    }
+
+    /** Adds the segments of a span that another set has. */
+    public void take(SegmentRuns other, LogSpan span) {
+        for (Run run : other.within(span)) {
+            if (count(new LogSpan(run.first(), run.last())) == 0
+                    && !contains(step(run.first(), -1))
+                    && !contains(step(run.last(), 1))) {
+                put(run);
+            } else {
+                IntStream.range(0, (int) run.count()).forEach(i -> add(step(run.first(), i), 0));
+            }
+        }
     }
 
     /** Adds the last segment of a timeline, of which only the beginning was streamed. */
@@ -188,13 +202,16 @@ public final class SegmentRuns {
 
     /** Returns how many segments of a span are in the set. */
     public long count(LogSpan span) {
+        return within(span).stream().mapToLong(Run::count).sum();
+    }
+
+    private List<Run> within(LogSpan span) {
         WalSegmentName from = runOf(span.first()).map(Run::first).orElse(span.first());
         return byFirst.subMap(from, true, span.last(), true).values().stream()
-                .mapToLong(run -> run.part(
-                                Collections.max(List.of(run.first(), span.first())),
-                                Collections.min(List.of(run.last(), span.last())))
-                        .count())
-                .sum();
+                .map(run -> run.part(
+                        Collections.max(List.of(run.first(), span.first())),
+                        Collections.min(List.of(run.last(), span.last()))))
+                .toList();
     }
 
     /** Returns the longest spans without a gap of a timeline, ascending. */

@@ -162,4 +162,11 @@ public final class StreamedWal {
             }
         }
     }
+
+    /** Whether the pieces of any timeline have WAL between these positions. */
+    public boolean touches(Lsn start, Lsn end) {
+        return ranges.values().stream()
+                .map(own -> own.lowerEntry(end))
+                .anyMatch(range -> range != null && range.getValue().isAfter(start));
+    }
 }

@@ -87,6 +87,11 @@ public final class CachingKeyProvider implements KeyProvider, AutoCloseable {
                 .doOnDiscard(FetchedKey.class, FetchedKey::close);
     }
 
+    @Override
+    public KeyProvider uncached() {
+        return provider;
+    }
+
     /** Overwrites all keys, cancels requests, and fails current and later subscribers. */
     @Override
     public void close() {

@@ -28,4 +28,9 @@ public interface KeyProvider {
 
     /** Returns one key, as described above. */
     Mono<FetchedKey> fetch(KeyReference reference);
+
+    /** Returns the same provider without a cache, which would hide an outage. */
+    default KeyProvider uncached() {
+        return this;
+    }
 }

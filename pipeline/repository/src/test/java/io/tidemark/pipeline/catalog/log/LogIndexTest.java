@@ -7,6 +7,7 @@ import io.tidemark.crypto.postgres.TimelineId;
 import io.tidemark.crypto.postgres.WalSegmentName;
 import io.tidemark.crypto.postgres.WalSegmentSize;
 import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.spans.LogSpan;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
@@ -16,8 +17,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The index of a log whose directories have four segments of 1 GiB each. */
 final class LogIndexTest {
@@ -28,6 +32,8 @@ final class LogIndexTest {
 
     private final MadeArchive archive = new MadeArchive();
     private final RecordingStore store = new RecordingStore(archive.store());
+
+    private int drill = 41;
 
     @AfterEach
     void close() {
@@ -78,6 +84,37 @@ final class LogIndexTest {
         assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(41));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 90, 17", "41, 43, 42", "40, 90, 87"})
+    void segmentsThatWereReplaced_areAsked_andIndexedAgain(int from, int end, int moved) {
+        archive(0, 90);
+        update();
+        IntStream.range(from, end)
+                .forEach(number -> archive.store()
+                        .uproot(ObjectNames.segment(MadeArchive.SYSTEM, segment(number))
+                                .value()));
+        drill = moved;
+        archive(from, end);
+
+        assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).containsExactly(segment(moved));
+        assertThat(update()).isPositive();
+        assertThat(update()).isZero();
+        assertThat(search(LogSpan.Order.OLDEST_FIRST)).satisfies(answer -> {
+            assertThat(answer.segments()).containsExactly(segment(moved));
+            assertThat(answer.requests()).isLessThan(90 / 3);
+        });
+    }
+
+    @Test
+    void segmentThatIsGone_isNotFound_whateverTheIndexSays() {
+        archive(0, 90);
+        update();
+        archive.store()
+                .uproot(ObjectNames.segment(MadeArchive.SYSTEM, segment(41)).value());
+
+        assertThat(search(LogSpan.Order.NEWEST_FIRST).segments()).isEmpty();
+    }
+
     private record Answer(List<WalSegmentName> segments, int requests) {}
 
     private Answer search(LogSpan.Order order) {
@@ -105,7 +142,7 @@ final class LogIndexTest {
         return new ArchivedLog(archive.objectsOn(store), MadeArchive.SYSTEM, SIZE);
     }
 
-    /** Stores segments with the facts of a commit; segment 41 has a restore point too. */
+    /** Stores segments with the facts of a commit; one has a restore point too. */
     private void archive(int from, int end) {
         for (int number = from; number < end; number++) {
             Instant time = NOON.plusSeconds(number);
@@ -116,7 +153,9 @@ final class LogIndexTest {
                             new LogFacts.XidRange(1000L + number, 1000L + number),
                             new LogFacts.Ends(1, 0, time, time, lsn(number)),
                             null,
-                            number == 41 ? List.of(new LogFacts.RestorePoint(lsn(number), time, "drill")) : List.of(),
+                            number == drill
+                                    ? List.of(new LogFacts.RestorePoint(lsn(number), time, "drill"))
+                                    : List.of(),
                             List.of(),
                             List.of(),
                             List.of(),

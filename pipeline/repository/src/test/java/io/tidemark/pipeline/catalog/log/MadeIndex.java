@@ -15,6 +15,9 @@ import io.tidemark.pipeline.stage.Compress;
 import io.tidemark.pipeline.wal.MadeWal;
 import io.tidemark.pipeline.wal.log.ChangedFiles;
 import io.tidemark.pipeline.wal.log.LogFacts;
+import io.tidemark.sinks.ObjectBody;
+import io.tidemark.sinks.ObjectName;
+import io.tidemark.sinks.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,8 +31,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The index of a busy cluster's log. The product itself writes the index, from facts that this class makes. The repository has
- * only a few of the segments. Each segment has 16 MiB, 20 seconds of work and a hundred commits.
+ * The index of a busy cluster's log. The product itself writes the index, from facts that this class makes. Only a few of the
+ * segments are real; the others are objects without content. Each segment has 16 MiB, 20 seconds of work and a hundred commits.
  */
 public final class MadeIndex {
     public static final SystemIdentifier SYSTEM = SystemIdentifier.parse(Long.toUnsignedString(MadeWal.SYSTEM));
@@ -39,13 +42,13 @@ public final class MadeIndex {
     private static final long SECONDS = 20;
 
     private final SealedObjects objects;
-    private final LogIndex index;
+
     private final int runs;
 
     /** @param runs number of directories with 256 segments each */
     public MadeIndex(SealedObjects objects, int runs) {
         this.objects = objects;
-        this.index = new LogIndex(objects, SYSTEM);
+
         this.runs = runs;
     }
 
@@ -61,20 +64,22 @@ public final class MadeIndex {
         for (int number : stored) {
             segment(number);
         }
-        List<RunLog> group = new ArrayList<>();
-        for (int run = 0; run < runs; run++) {
-            List<SegmentLog> segments = new ArrayList<>();
-            for (int number = 256 * run; number < 256 * run + 256; number++) {
-                segments.add(new SegmentLog(name(number), time(number), facts(number)));
-            }
-            String directory = name(256 * run).run();
-            done(index.keepRun(directory, segments.stream().map(IndexLine::new).toList()));
-            group.add(RunLog.of(directory, segments));
-            if (run % 256 == 255 || run == runs - 1) {
-                done(index.keepGroup(LogIndex.group(directory), group));
-                group.clear();
-            }
-        }
+        Flux.range(0, runs * 256)
+                .flatMap(
+                        number -> objects.store()
+                                .putIfAbsent(ObjectNames.segment(SYSTEM, name(number)), ObjectBody.of(new byte[1])),
+                        8)
+                .then()
+                .block();
+        write(
+                objects,
+                SYSTEM,
+                new LogSpan(name(0), name(runs * 256)),
+                segment -> {
+                    int number = 256 * segment.log() + segment.segment();
+                    return new SegmentLog(segment, time(number), facts(number));
+                },
+                name -> objects.store().stat(name).block());
     }
 
     private static void done(Mono<Void> work) {
@@ -150,21 +155,23 @@ public final class MadeIndex {
             SealedObjects objects,
             SystemIdentifier system,
             LogSpan timeline,
-            Function<WalSegmentName, SegmentLog> logs) {
+            Function<WalSegmentName, SegmentLog> logs,
+            Function<ObjectName, StoredObject> listed) {
         LogIndex index = new LogIndex(objects, system);
         Map<String, List<RunLog>> groups = new TreeMap<>();
         timeline.runs(SIZE, LogSpan.Order.OLDEST_FIRST)
                 .filter(run -> !run.contains(timeline.last()))
                 .forEach(run -> {
-                    List<SegmentLog> segments = run.names(SIZE, LogSpan.Order.OLDEST_FIRST)
-                            .map(logs)
+                    List<IndexLine> segments = run.names(SIZE, LogSpan.Order.OLDEST_FIRST)
+                            .map(segment -> new IndexLine(
+                                    logs.apply(segment),
+                                    null,
+                                    IndexLine.version(listed.apply(ObjectNames.segment(system, segment)))))
                             .toList();
-                    done(index.keepRun(
-                            run.first().run(),
-                            segments.stream().map(IndexLine::new).toList()));
+                    done(index.keepRun(run.first().run(), segments, null));
                     groups.computeIfAbsent(LogIndex.group(run.first().run()), any -> new ArrayList<>())
                             .add(RunLog.of(run.first().run(), segments));
                 });
-        groups.forEach((group, all) -> done(index.keepGroup(group, all)));
+        groups.forEach((group, all) -> done(index.keepGroup(group, all, null)));
     }
 }

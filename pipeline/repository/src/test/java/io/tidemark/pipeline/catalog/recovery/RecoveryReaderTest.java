@@ -236,4 +236,22 @@ final class RecoveryReaderTest {
                         .missing())
                 .containsExactly(Wal.segment(1, 8));
     }
+
+    @Test
+    void daemon_withoutAnIndex_asksMoreSegmentsWithEachLook_andThoseThatWereReplaced() {
+        backups();
+        repository.wal(1, 3, 7).wal(1, 9, 150);
+        withDamagedRecord(8);
+        RepeatedLook look = new RepeatedLook();
+
+        assertThat(look.at(repository.opened(), null, LATER).isExamined()).isFalse();
+        assertThat(look.at(repository.opened(), null, LATER.plusSeconds(30)).missing())
+                .containsExactly(Wal.segment(1, 8));
+        repository
+                .store()
+                .uproot(ObjectNames.segment(Backups.SYSTEM, Wal.segment(1, 20)).value());
+        withDamagedRecord(20);
+        assertThat(look.at(repository.opened(), null, LATER.plusSeconds(60)).missing())
+                .containsExactly(Wal.segment(1, 8), Wal.segment(1, 20));
+    }
 }

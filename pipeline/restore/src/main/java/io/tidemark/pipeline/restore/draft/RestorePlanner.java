@@ -195,8 +195,7 @@ public final class RestorePlanner {
                 .until();
         choosing.presumed(chosen).ifPresent(path -> {
             new ParallelTimelines(
-                            source.objects(),
-                            cluster.system().system(),
+                            cluster.system().inventory(),
                             new RecoveryModel(timelines, cluster.backups()),
                             cluster.system().unarchived()::lastCommit)
                     .requireNone(path);

@@ -211,7 +211,7 @@ public final class SystemChoice {
         if (size == null || !(target instanceof RecoveryTarget.Name named)) {
             return false;
         }
-        ArchivedLog log = new ArchivedLog(system.objects(), system.system(), size);
+        ArchivedLog log = system.log(size);
         return await(log.forwards(
                         await(log.spans()),
                         facts -> facts.isCut(LogFacts.Part.RESTORE_POINTS)

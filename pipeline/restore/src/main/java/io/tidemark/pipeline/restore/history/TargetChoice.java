@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class TargetChoice {
     private final Timelines timelines;
-    private final List<Header> backups;
+
     private final RecoveryGoal goal;
     private final RecoveryModel model;
 
@@ -41,7 +41,7 @@ public final class TargetChoice {
     /** @param backups the backups that may be used; only one if the user has named it */
     public TargetChoice(Timelines timelines, List<Header> backups, RecoveryGoal goal) {
         this.timelines = timelines;
-        this.backups = List.copyOf(backups);
+
         this.goal = goal;
         this.model = new RecoveryModel(timelines, backups);
     }
@@ -178,8 +178,7 @@ public final class TargetChoice {
                 timelines.path(backup.timeline()).orElseThrow(() -> model.missingHistory(backup.timeline()));
         // If the timeline was left in the backup's last segment, only the next timeline has that segment.
         return Stream.concat(Stream.of(path), all().stream())
-                .filter(one -> one.contains(backup))
-                .filter(one -> timelines.isWhole(backup, one))
+                .filter(one -> model.restores(backup, one))
                 .findFirst()
                 .filter(one -> !one.equals(path))
                 .map(later -> new Choice(backup, later, "which has the backup's last WAL"))
@@ -244,8 +243,7 @@ public final class TargetChoice {
     }
 
     private Optional<Header> newestOn(TimelinePath path) {
-        return backups.stream()
-                .filter(backup -> path.contains(backup))
+        return model.candidates(path).stream()
                 .filter(this::endsBeforeTarget)
                 .max(Comparator.comparing((Header backup) -> beyondTheArchive(backup, path))
                         .thenComparing(backup -> backup.start().lsn()));
@@ -275,7 +273,7 @@ public final class TargetChoice {
     }
 
     private RefusedForSafety noBackup(List<TimelinePath> paths) {
-        Optional<Header> nearest = backups.stream()
+        Optional<Header> nearest = model.backups().stream()
                 .filter(backup -> paths.isEmpty() || paths.stream().anyMatch(path -> path.contains(backup)))
                 .filter(backup -> !endsBeforeTarget(backup))
                 .min(Comparator.comparing(backup -> backup.stop().lsn()));

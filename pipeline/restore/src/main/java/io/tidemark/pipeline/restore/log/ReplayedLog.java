@@ -57,7 +57,7 @@ public final class ReplayedLog {
         this.unarchived = held.unarchived();
         this.size = size;
         this.path = path;
-        this.archived = new ArchivedLog(source.objects(), stored, size);
+        this.archived = held.inventory().through(source.objects()).log(stored, size);
     }
 
     /** The part of this WAL that is in the repository. */

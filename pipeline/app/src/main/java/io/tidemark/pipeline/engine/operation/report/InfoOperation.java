@@ -1,6 +1,7 @@
 package io.tidemark.pipeline.engine.operation.report;
 
 import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
 import static io.tidemark.pipeline.control.Await.sequential;
 
 import io.tidemark.pipeline.catalog.Repository;
@@ -12,14 +13,21 @@ import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
 import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
 import io.tidemark.pipeline.catalog.pack.LiveBytes;
 import io.tidemark.pipeline.catalog.production.LocalSystem;
+import io.tidemark.pipeline.catalog.production.Outlook;
 import io.tidemark.pipeline.catalog.production.Production;
 import io.tidemark.pipeline.catalog.production.SystemLife;
 import io.tidemark.pipeline.catalog.production.SystemLives;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
 import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.check.health.Health;
+import io.tidemark.pipeline.check.health.Observation;
+import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
+import io.tidemark.pipeline.engine.operation.WalOperations;
+import io.tidemark.pipeline.failure.IntegrityFailed;
 import io.tidemark.pipeline.failure.StoreFailed;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.find.LogEvent;
@@ -29,6 +37,7 @@ import io.tidemark.pipeline.inspect.keys.AuditedSystem;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMap;
 import io.tidemark.pipeline.inspect.timeline.RecoveryMapReader;
+import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +59,7 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
      * @param notes of the backups that have one
      * @param keys pg_tde's keys; empty if they were not asked for
      * @param production as all repositories together show it
+     * @param freeBytes -1 if that is not known
      */
     public record Contents(
             RootInfo info,
@@ -58,9 +68,27 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
             Map<BackupLabel, String> notes,
             List<AuditedSystem> keys,
             Rehearsals rehearsals,
-            Production production) {
+            Production production,
+            long freeBytes) {
         private Contents with(Production all) {
-            return new Contents(info, recoverable, packs, notes, keys, rehearsals.only(all::isSubjectOf), all);
+            return new Contents(
+                    info, recoverable, packs, notes, keys, rehearsals.only(all::isSubjectOf), all, freeBytes);
+        }
+
+        public Outlook outlook() {
+            Optional<Recoverable> own =
+                    production.among(info.systems()).map(system -> recoverable.get(system.system()));
+            return new Outlook(
+                    production,
+                    info.systems(),
+                    own.map(Recoverable::span).orElse(null),
+                    own.map(Recoverable::timelines).orElse(TimelinesInUse.NO_CHOICE),
+                    own.map(Recoverable::problem)
+                            .filter(why -> !why.isEmpty())
+                            .map(why -> new IntegrityFailed(
+                                    "the recovery window cannot be determined: " + why, "tidemark check"))
+                            .orElse(null),
+                    rehearsals);
         }
     }
 
@@ -98,6 +126,31 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                 .toList();
     }
 
+    /** Judges the cluster by these contents, and by pg_wal if that is on this host. */
+    public List<Finding> findings(List<Answer<Contents>> answers, Instant now) {
+        List<Observation.Repository> seen = answers.stream()
+                .map(one -> {
+                    Contents contents = one.result();
+                    return new Observation.Repository(
+                            one.repository().name(),
+                            one.repository().requirement(),
+                            contents == null ? null : contents.outlook(),
+                            one.failure(),
+                            contents == null ? -1 : contents.freeBytes());
+                })
+                .toList();
+        WalDirectory wal = awaitOptional(Mono.justOrEmpty(context.asOf().isPresent() ? null : cluster.dataDirectory())
+                        .flatMap(directory -> sequential(() -> WalDirectory.read(directory)))
+                        .onErrorComplete())
+                .orElse(null);
+        Observation.Unstored unstored = wal == null
+                ? null
+                : awaitOptional(new WalOperations(context, cluster).unstored(seen))
+                        .orElse(null);
+        return Health.of(new Observation(
+                Observation.Observer.INFO, cluster, now, Observation.Wal.in(wal), seen, unstored, List.of()));
+    }
+
     private @Nullable LocalSystem local() {
         return context.asOf().isPresent() ? null : DataDirectorySystem.inUse(context, cluster);
     }
@@ -131,7 +184,8 @@ public record InfoOperation(CommandContext context, ClusterSettings cluster, Lis
                 notes,
                 keys == Keys.AUDITED ? new KeyAudit().brief(opened, info) : List.of(),
                 Rehearsals.ifAllowed(opened.objects(), context.clock().instant(), production::isSubjectOf),
-                production);
+                production,
+                opened.freeBytes());
     }
 
     /** Reports the backup from each repository that has it. Fails if none has. */

@@ -2,18 +2,22 @@ package io.tidemark.pipeline.check.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.pipeline.check.health.Health;
+import io.tidemark.pipeline.check.health.Observation;
 import io.tidemark.pipeline.check.probe.Finding;
 import io.tidemark.pipeline.check.probe.Verdict;
+import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.postgres.ArchiverState;
 import io.tidemark.pipeline.postgres.pgwal.WaitingWal;
+import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The probe judges by the files that wait, not by the time of the last archived one. */
-final class ArchiverProbeTest {
+final class ArchiverHealthTest {
     private static final Instant NOW = States.NOW;
     private static final long SEGMENT = 16L << 20;
     private static final long GIB = 1L << 30;
@@ -22,11 +26,20 @@ final class ArchiverProbeTest {
             new ArchiverState(4, "000000010000000000000004", NOW, 0, null, null, NOW);
 
     private static Finding judged(ArchiverState archiver, long files, Duration age, long freeBytes) {
-        return ArchiverProbe.judged(
-                Optional.ofNullable(archiver),
-                Optional.of(new WaitingWal(files, files * SEGMENT, files == 0 ? null : NOW.minus(age))),
-                Optional.of(freeBytes),
-                NOW);
+        WaitingWal waiting = new WaitingWal(files, files * SEGMENT, files == 0 ? null : NOW.minus(age));
+        return judged(new Observation.Wal(new WalDirectory(waiting, freeBytes, freeBytes, null), waiting, archiver));
+    }
+
+    private static Finding judged(Observation.Wal wal) {
+        return Health.of(new Observation(
+                        Observation.Observer.CHECK,
+                        new ClusterSettings("prod", null, null, null, null),
+                        NOW,
+                        wal,
+                        List.of(),
+                        null,
+                        List.of()))
+                .get(0);
     }
 
     @Test
@@ -89,8 +102,6 @@ final class ArchiverProbeTest {
             assertThat(finding.verdict()).isEqualTo(Verdict.FAIL);
             assertThat(finding.text()).startsWith("40 files wait to be archived (640.0 MiB), the oldest for 2 h");
         });
-        assertThat(ArchiverProbe.judged(Optional.empty(), Optional.empty(), Optional.empty(), NOW)
-                        .verdict())
-                .isEqualTo(Verdict.SKIPPED);
+        assertThat(judged(Observation.Wal.in(null)).verdict()).isEqualTo(Verdict.SKIPPED);
     }
 }

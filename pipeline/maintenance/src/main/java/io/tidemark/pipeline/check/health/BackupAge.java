@@ -1,4 +1,4 @@
-package io.tidemark.pipeline.check.recovery;
+package io.tidemark.pipeline.check.health;
 
 import io.tidemark.pipeline.config.ClusterSettings;
 import io.tidemark.pipeline.config.ScheduleRules;

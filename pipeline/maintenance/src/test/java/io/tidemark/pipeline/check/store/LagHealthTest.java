@@ -13,11 +13,11 @@ import io.tidemark.sinks.testing.MemoryStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class LagProbeTest {
+final class LagHealthTest {
     private final Fixture fixture = new Fixture();
 
     private List<Finding> findings(CheckedRepository other) {
-        return Probing.findings("lag", new LagProbe(List.of(fixture.checked(), other)));
+        return Probing.health("lag", fixture.checked(), other);
     }
 
     private CheckedRepository other(MemoryStore store) {

@@ -12,10 +12,11 @@ import io.tidemark.pipeline.check.probe.Verdict;
 import io.tidemark.pipeline.check.store.Fixture;
 import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.sinks.ObjectName;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** WAL of one timeline that was archived twice, with different content. */
-final class RivalsProbeTest {
+final class RivalsHealthTest {
     private final Fixture fixture = new Fixture();
 
     @Test
@@ -61,7 +62,9 @@ final class RivalsProbeTest {
     }
 
     private Finding only() {
-        return Probing.only("rivals", new RivalsProbe(fixture.checked()));
+        List<Finding> all = Probing.health("rivals", fixture.checked());
+        assertThat(all).hasSize(1);
+        return all.get(0);
     }
 
     private void rival(int number) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.crypto.postgres.Lsn;
 import io.tidemark.pipeline.catalog.layout.ObjectNames;
 import io.tidemark.pipeline.catalog.log.LogFactsField;
-import io.tidemark.pipeline.catalog.production.LocalSystem;
 import io.tidemark.pipeline.catalog.sealed.Facts;
 import io.tidemark.pipeline.check.Probing;
 import io.tidemark.pipeline.check.probe.Finding;
@@ -19,15 +18,12 @@ import io.tidemark.pipeline.failure.FailureKind;
 import io.tidemark.pipeline.wal.log.LogFacts;
 import io.tidemark.pipeline.wal.log.LogInspector;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Mono;
 
-final class RecoveryProbeTest {
+final class RecoveryHealthTest {
     private final Fixture fixture = new Fixture();
 
     /** The backup of the fixture ended at 2 o'clock on 27 November. */
@@ -36,13 +32,7 @@ final class RecoveryProbeTest {
     private ClusterSettings cluster = new ClusterSettings("prod", null, null, null, null);
 
     private List<Finding> findings(CheckedRepository... repositories) {
-        return Probing.findings(
-                "restore",
-                new RecoveryProbe(
-                        Mono.just(LocalSystem.running(Fixture.SYSTEM, 17)),
-                        List.of(repositories),
-                        cluster,
-                        Clock.fixed(now, ZoneOffset.UTC)));
+        return Probing.health("restore", cluster, now, repositories);
     }
 
     private Finding only() {
@@ -139,13 +129,16 @@ final class RecoveryProbeTest {
     }
 
     @Test
-    void moreUnindexedSegmentsThanAreAsked_areMentioned() {
+    void moreUnindexedSegmentsThanAreAsked_leaveTheVerdictOpen() {
         fixture.segments(2, 140);
         fixture.backup();
 
-        assertThat(findings(fixture.checked()))
+        List<Finding> findings = findings(fixture.checked());
+        assertThat(Finding.status(findings)).isEqualTo("UNKNOWN");
+        assertThat(findings)
                 .extracting(Finding::text)
-                .anyMatch(text -> text.contains("only the newest 128 segments"));
+                .anyMatch(text -> text.contains("lacks 11 older WAL segments"))
+                .noneMatch(text -> text.contains("any moment"));
     }
 
     @Test

@@ -1,0 +1,175 @@
+package io.tidemark.pipeline.archive;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static io.tidemark.pipeline.control.Await.awaitDone;
+import static io.tidemark.pipeline.control.Await.awaitList;
+import static io.tidemark.pipeline.control.Await.awaitOptional;
+import static io.tidemark.pipeline.control.Await.sequential;
+
+import io.tidemark.crypto.postgres.Lsn;
+import io.tidemark.crypto.postgres.TimelineId;
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.catalog.segments.StreamedSegments;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.catalog.spans.SegmentRuns;
+import io.tidemark.pipeline.catalog.timeline.TimelinePath;
+import io.tidemark.pipeline.catalog.timeline.WalReach;
+import io.tidemark.pipeline.failure.PostgresFailed;
+import io.tidemark.pipeline.failure.StoreFailed;
+import io.tidemark.pipeline.postgres.PgControl;
+import io.tidemark.pipeline.postgres.pgwal.ArchiverProcess;
+import io.tidemark.pipeline.postgres.pgwal.WalDirectory;
+import io.tidemark.pipeline.stage.Buffers;
+import io.tidemark.pipeline.wal.RmgrId;
+import io.tidemark.pipeline.wal.TimelineHistory;
+import io.tidemark.pipeline.wal.WalReader;
+import io.tidemark.pipeline.wal.rmgr.MainData;
+import io.tidemark.pipeline.wal.rmgr.RecordTime;
+import io.tidemark.pipeline.wal.rmgr.XactData;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import reactor.core.scheduler.Scheduler;
+
+/** Finds the oldest commit in a primary's {@code pg_wal} that no repository could restore. For one look, on a thread that may wait. */
+final class UnstoredCommits {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final Origin origin;
+    private final WalSegmentSize size;
+    private final OwnWal own;
+    private final Scheduler files;
+    private final TimelinePath path;
+
+    UnstoredCommits(Origin origin, ServerKeys server, Scheduler files) {
+        this.origin = origin;
+        this.size = origin.segmentSize();
+        this.files = files;
+        this.own = new OwnWal(origin, server, PATIENCE, files);
+        LocalHistories histories = LocalHistories.in(origin.directory());
+        TimelineId checkpointed = control().timeline();
+        // After a promotion, pg_control names the old timeline until the first checkpoint has ended.
+        this.path = TimelinePath.of(histories.after(checkpointed).stream()
+                .filter(this::hasBegunHere)
+                .max(Comparator.comparing(TimelineHistory::timeline))
+                .or(() -> histories.sound(checkpointed))
+                .orElse(TimelineHistory.none(checkpointed)));
+    }
+
+    private PgControl control() {
+        return origin.control()
+                .orElseThrow(() ->
+                        new PostgresFailed("this version cannot read the WAL of PostgreSQL " + origin.postgres()));
+    }
+
+    private boolean hasBegunHere(TimelineHistory history) {
+        return history.ancestors().stream()
+                .reduce((older, newer) -> newer)
+                .filter(parent -> has(WalSegmentName.of(history.timeline(), parent.end(), size)))
+                .isPresent();
+    }
+
+    private boolean has(WalSegmentName segment) {
+        return awaitOptional(own.file(segment)).isPresent();
+    }
+
+    /** See {@link WalFetcher#oldestUnstored}. */
+    Optional<Instant> oldest(Map<ConfiguredRepository, Optional<RecoveryWindow>> repositories) throws IOException {
+        WalDirectory directory = WalDirectory.read(origin.directory());
+        // If a repository does not answer, the server's marks say what it has got, unless WAL was given up.
+        Optional<Lsn> done = Optional.ofNullable(directory.done())
+                .filter(any -> directory.givenUp() == null && directory.archiver() != ArchiverProcess.MISSING);
+        Lsn stored = repositories.entrySet().stream()
+                .flatMap(one -> one.getValue().flatMap(window -> reached(one.getKey(), window)).or(() -> done).stream())
+                .max(Lsn::compareTo)
+                .orElseThrow(() -> new StoreFailed("no required repository says how much WAL it has"));
+        if (has(path.segmentAt(stored, size))) {
+            return firstCommitAfter(stored);
+        }
+        if (!stored.isBefore(control().redo())) {
+            return Optional.empty();
+        }
+        // The server has removed that WAL. Its commits are later than the last one that can be restored.
+        return Optional.of(repositories.values().stream()
+                .flatMap(window -> window.map(RecoveryWindow::until).stream())
+                .max(Instant::compareTo)
+                .orElseThrow(() -> new StoreFailed("no required repository has a backup")));
+    }
+
+    /** Returns how far a repository leads now, because its window may be minutes old. Empty if it does not answer. */
+    private Optional<Lsn> reached(ConfiguredRepository repository, RecoveryWindow window) {
+        WalReach replay = window.replay();
+        TimelinePath.Leg leg = replay == null
+                ? null
+                : path.leg(Objects.requireNonNullElse(replay.through(), replay.first())
+                                .timeline())
+                        .orElse(null);
+        if (replay == null || leg == null || !window.system().equals(origin.system())) {
+            return Optional.of(Lsn.INVALID);
+        }
+        Lsn known =
+                Collections.min(List.of(replay.lastPosition(size), Objects.requireNonNullElse(leg.end(), LogSpan.END)));
+        return window.gaps() > 0
+                ? Optional.of(known)
+                : awaitOptional(repository
+                        .use(opened -> sequential(() -> after(known, opened.objects())))
+                        .timeout(PATIENCE, files)
+                        .onErrorComplete());
+    }
+
+    /** Pieces are deleted after their segment was archived, so they are listed first. */
+    private Lsn after(Lsn known, SealedObjects objects) {
+        for (Lsn at = known; ; ) {
+            WalSegmentName next = path.segmentAt(at, size);
+            StreamedSegments.Cover streamed =
+                    await(new StreamedSegments(objects, origin.system()).coverWithin(next, size));
+            SegmentRuns archived = SegmentRuns.of(awaitList(objects.names(ObjectNames.runPrefix(origin.system(), next))
+                            .mapNotNull(ObjectNames::archivedSegment))
+                    .stream());
+            if (!archived.contains(next) && !streamed.isWhole()) {
+                return Collections.max(List.of(at, streamed.end()));
+            }
+            at = next.end(size);
+            while (archived.contains(path.segmentAt(at, size))) {
+                at = at.plus(size.bytes());
+            }
+        }
+    }
+
+    private Optional<Instant> firstCommitAfter(Lsn stored) {
+        Lsn checkpoint = control().checkpoint();
+        // The record may begin in the segment before.
+        WalSegmentName before = path.segmentAt(stored.plus(-1), size);
+        WalSegmentName segment = has(before) ? before : path.segmentAt(stored, size);
+        List<Instant> commits = new ArrayList<>();
+        WalReader reader = new WalReader(segment, path.history(), record -> {
+            if (commits.isEmpty()
+                    && record.end().isAfter(stored)
+                    && record.resourceManager().equals(RmgrId.XACT)
+                    && MainData.of(record) instanceof XactData.Commit) {
+                RecordTime.of(record).ifPresent(commits::add);
+            }
+        });
+        for (;
+                commits.isEmpty() && reader.end().isEmpty() && has(segment);
+                segment = path.segmentAt(segment.end(size), size)) {
+            awaitDone(Buffers.each(own.plaintext(segment), buffer -> reader.feed(buffer.nioBuffer())));
+        }
+        Lsn end = reader.finish().at();
+        if (commits.isEmpty() && end.isBefore(checkpoint)) {
+            throw new PostgresFailed("the WAL in pg_wal cannot be read beyond " + end);
+        }
+        return commits.stream().findFirst();
+    }
+}

@@ -1,0 +1,51 @@
+package io.tidemark.pipeline.backup.wal;
+
+import static io.tidemark.sinks.SideBySide.sideBySideInOrder;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.crypto.postgres.WalSegmentSize;
+import io.tidemark.pipeline.backup.request.BackupTarget;
+import io.tidemark.pipeline.catalog.log.ArchivedLog;
+import io.tidemark.pipeline.catalog.log.LogFactsField;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.sealed.Unreadable;
+import io.tidemark.pipeline.catalog.segments.StoredSegments;
+import io.tidemark.pipeline.catalog.spans.LogSpan;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.wal.log.LogFacts;
+import java.util.List;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Checks that archiving has found no damaged record in the WAL which a backup needs to become consistent. Recovery would end there.
+ *
+ * @param span the archived segments of that WAL
+ */
+public record SoundRecords(Header backup, WalArrival.Span span) {
+    private static final int AT_ONCE = 16;
+
+    /** Fails with {@link IntegrityFailed} if there is such a record. It reads only metadata. */
+    public Mono<Void> requireIn(BackupTarget target) {
+        WalSegmentSize size = backup.cluster().segmentSize();
+        StoredSegments stored =
+                new ArchivedLog(target.objects(), backup.cluster().systemIdentifier(), size).indexedSegments();
+        return Flux.fromStream(() -> new LogSpan(span.first(), span.last()).names(size, LogSpan.Order.OLDEST_FIRST))
+                .transform(sideBySideInOrder(
+                        segment -> stored.find(segment).onErrorComplete(Unreadable::isAboutOneObject), AT_ONCE, 1))
+                .flatMapIterable(form -> LogFactsField.atLeast(form.facts())
+                        .map(LogFacts::damage)
+                        .orElse(List.of()))
+                .filter(record -> !record.isBefore(backup.redo())
+                        && record.isBefore(backup.stop().lsn()))
+                .next()
+                .flatMap(
+                        record -> Mono.error(
+                                new IntegrityFailed(
+                                        "the record at " + record + " in WAL "
+                                                + WalSegmentName.of(backup.timeline(), record, size)
+                                                + " was damaged before it reached repository \"" + target.name()
+                                                + "\": the backup could not be restored",
+                                        "run tidemark backup again now, because no restore gets past that record. Then check the disk and the memory of the server")));
+    }
+}

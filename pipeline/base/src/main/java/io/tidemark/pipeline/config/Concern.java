@@ -1,0 +1,98 @@
+package io.tidemark.pipeline.config;
+
+import java.util.Locale;
+import java.util.Set;
+
+/** The things that can leave a cluster unprotected. Their names never change, because alerts and scripts use them. */
+public enum Concern {
+    WAL_WAITS("archiver", Seen.BY_ALL, "WAL waits to be archived", "check"),
+    ARCHIVER_OFF("archive_mode", Seen.BY_ALL, "the primary does not archive", "check"),
+    WAL_GIVEN_UP("given-up", Seen.BY_ALL, "WAL was given up, and no later backup is known", "backup"),
+    PG_WAL_UNREADABLE("pg_wal", Seen.BY_SERVICE, "pg_wal cannot be read", "daemon status"),
+    SLOT_FILLS_WAL("slots", Seen.BY_ALL, "a replication slot can fill pg_wal", "check"),
+    RECEIVER_STOPPED("slots", Seen.BY_ASKING, "WAL is not streamed", "check"),
+    KEY_UNAVAILABLE("keys", Seen.BY_ASKING, "a key cannot be fetched", "check"),
+    CERTIFICATE_EXPIRES("certificates", Seen.BY_ASKING, "a certificate expires soon", "check"),
+    JOB_FAILED("jobs", Seen.BY_SERVICE, "a scheduled job has failed", "daemon status"),
+    RPO_MISSED("objectives", Seen.BY_ALL, "a commit is older than the RPO, and no required repository has it", "check"),
+    RTO_MISSED("objectives", Seen.BY_ALL, "no rehearsal shows that a restore meets the RTO", "rehearse"),
+    REHEARSAL_OLD("rehearsal", Seen.BY_ALL, "no restore was rehearsed for too long", "rehearse"),
+    REPOSITORY_UNREADABLE("store", Seen.BY_ALL, "the repository cannot be read", "check"),
+    REPOSITORY_REFUSES("store", Seen.BY_ASKING, "the repository takes no files", "check"),
+    REPOSITORY_FULL("space", Seen.BY_ALL, "the disk of the repository is full", "expire"),
+    REPOSITORY_DAMAGED("closure", Seen.BY_ALL, "objects that a restore needs are corrupt or missing", "verify"),
+    REPOSITORY_BEHIND("lag", Seen.BY_ALL, "another repository has newer WAL or a newer backup", "copy"),
+    NO_BACKUP("restore", Seen.BY_ALL, "there is no backup to restore from", "backup"),
+    BACKUP_OLD("restore", Seen.BY_ALL, "the newest backup is too old", "backup"),
+    WAL_MISSING("restore", Seen.BY_ALL, "WAL after the newest backup is missing or damaged", "backup"),
+    OLD_WAL_MISSING("restore", Seen.BY_ALL, "WAL before the newest backup is missing or damaged", "wal gaps"),
+    WAL_OLD("wal-age", Seen.BY_ALL, "the repository has received no WAL for an hour", "check"),
+    WAL_STILL_ENCRYPTED("closure", Seen.BY_ALL, "some WAL needs the principal key of pg_tde", "wal convert"),
+    WAL_STORED_TWICE("closure", Seen.BY_ALL, "damaged or forged objects hold names of WAL files", "verify"),
+    CONFLICTING_WAL("rivals", Seen.BY_ALL, "two servers wrote different WAL for one timeline", "check"),
+    TIMELINE_UNREACHABLE("closure", Seen.BY_ALL, "no restore reaches a timeline", "check"),
+    PRODUCTION_UNCERTAIN("restore", Seen.BY_ALL, "it is not certain which system or timeline is production", "check"),
+    REHEARSAL_FAILED("rehearsal", Seen.BY_ALL, "the last rehearsal has failed", "rehearse");
+
+    /** Who can observe it. */
+    public enum Seen {
+        BY_ALL,
+        /** It takes a question to the server or to a key server, or a write. {@code info} does none of these. */
+        BY_ASKING,
+        BY_SERVICE
+    }
+
+    private final String probe;
+    private final Seen seen;
+    private final String sentence;
+    private final String command;
+
+    Concern(String probe, Seen seen, String sentence, String command) {
+        this.probe = probe;
+        this.seen = seen;
+        this.sentence = sentence;
+        this.command = command;
+    }
+
+    /** Returns the name of its line in the report of {@code check}. */
+    public String probe() {
+        return probe;
+    }
+
+    public Seen seen() {
+        return seen;
+    }
+
+    /** Returns what is wrong, without any path or address. */
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Returns the command that helps, or that says more. */
+    public String command() {
+        return "tidemark " + command + (this == REPOSITORY_BEHIND ? " --to NAME" : "");
+    }
+
+    /** Whether each repository has a finding of its own. */
+    public boolean isOfRepository() {
+        return compareTo(REPOSITORY_UNREADABLE) >= 0;
+    }
+
+    /** Whether {@code check.silence} takes its name. */
+    public boolean canBeSilenced() {
+        return Set.of(
+                        RPO_MISSED,
+                        RTO_MISSED,
+                        REHEARSAL_OLD,
+                        REHEARSAL_FAILED,
+                        WAL_OLD,
+                        OLD_WAL_MISSING,
+                        REPOSITORY_FULL)
+                .contains(this);
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

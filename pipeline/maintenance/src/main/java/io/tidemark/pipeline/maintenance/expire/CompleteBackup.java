@@ -1,0 +1,65 @@
+package io.tidemark.pipeline.maintenance.expire;
+
+import static io.tidemark.pipeline.control.Await.await;
+import static java.util.Objects.requireNonNull;
+
+import io.tidemark.pipeline.catalog.Repository;
+import io.tidemark.pipeline.catalog.expiry.Tombstone;
+import io.tidemark.pipeline.catalog.holdings.BackupClosure;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.holdings.RootInfo;
+import io.tidemark.pipeline.catalog.holdings.RootInfo.Backup;
+import io.tidemark.pipeline.catalog.layout.BackupLabel;
+import io.tidemark.pipeline.catalog.layout.ObjectNames;
+import io.tidemark.pipeline.catalog.manifest.ManifestLine.Header;
+import io.tidemark.pipeline.catalog.needs.DatedBackup;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Fate;
+import io.tidemark.pipeline.maintenance.expire.ExpiryReport.Outcome;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A complete backup, with its system and the header of its manifest. */
+record CompleteBackup(Inventory system, Backup backup, Header header) {
+    static List<CompleteBackup> all(RootInfo info) {
+        return info.systems().stream()
+                .flatMap(system -> system.backups().stream()
+                        .filter(backup -> backup.state() == RootInfo.State.COMPLETE)
+                        .map(backup -> new CompleteBackup(system, backup, requireNonNull(backup.header()))))
+                .toList();
+    }
+
+    BackupLabel label() {
+        return backup.label();
+    }
+
+    DatedBackup dated() {
+        return DatedBackup.of(header, backup.held());
+    }
+
+    boolean isExpiredByLabel() {
+        Tombstone tombstone = backup.expiring();
+        return tombstone != null && tombstone.isByLabel();
+    }
+
+    /** Reads the manifest if only the index has spoken for it. */
+    void confirm() {
+        system.heads().confirm(system.objects(), label());
+    }
+
+    /** Returns why this backup cannot replace another one. Pages that are damaged in it may be intact in the other one. */
+    Optional<String> fault(Repository repository) {
+        long badBlocks = await(repository.objects().facts(ObjectNames.manifest(system.system(), label())))
+                .whole("badBlocks")
+                .orElse(0);
+        return badBlocks > 0
+                ? Optional.of("has " + badBlocks + " damaged blocks")
+                : new BackupClosure(repository, system, backup)
+                        .missing().stream().findFirst().map(missing -> "lacks " + missing);
+    }
+
+    Outcome is(Fate fate, List<String> reasons, @Nullable Instant until) {
+        return new Outcome(label(), system.system(), fate, reasons, until);
+    }
+}

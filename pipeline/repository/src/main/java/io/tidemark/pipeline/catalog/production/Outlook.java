@@ -1,0 +1,88 @@
+package io.tidemark.pipeline.catalog.production;
+
+import io.tidemark.crypto.postgres.WalSegmentName;
+import io.tidemark.pipeline.catalog.damage.BadRecordSearch;
+import io.tidemark.pipeline.catalog.holdings.Inventory;
+import io.tidemark.pipeline.catalog.layout.SystemIdentifier;
+import io.tidemark.pipeline.catalog.recovery.ParallelTimelines;
+import io.tidemark.pipeline.catalog.recovery.RecoveryReader;
+import io.tidemark.pipeline.catalog.recovery.RecoveryWindow;
+import io.tidemark.pipeline.catalog.recovery.TimelinesInUse;
+import io.tidemark.pipeline.catalog.rehearsal.Rehearsals;
+import io.tidemark.pipeline.catalog.sealed.SealedObjects;
+import io.tidemark.pipeline.failure.IntegrityFailed;
+import io.tidemark.pipeline.failure.RefusedForSafety;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one look into a repository has shown. Any thread may read it, and that makes no request.
+ *
+ * @param systems with their timelines, backups, damage and conflicting WAL
+ * @param window that of production; null if the repository has nothing of it, or it is not known
+ * @param unreachable why no restore finds its way to the latest state; null if one does
+ */
+public record Outlook(
+        Production production,
+        List<Inventory> systems,
+        @Nullable RecoveryWindow window,
+        TimelinesInUse timelines,
+        @Nullable RuntimeException unreachable,
+        Rehearsals rehearsals) {
+    /** Fails with the store's errors. */
+    public static Outlook of(
+            SealedObjects objects,
+            List<Inventory> systems,
+            @Nullable LocalSystem local,
+            Instant now,
+            Function<SystemIdentifier, BadRecordSearch> damagedRecords) {
+        for (Inventory system : systems) {
+            system.timelines();
+            system.backups();
+            system.damage();
+            system.rivalWal();
+        }
+        Production production = new SystemLives(objects, systems).production(local);
+        Rehearsals rehearsals = Rehearsals.ifAllowed(objects, now, production::isSubjectOf);
+        Optional<RecoveryReader> reader = production
+                .among(systems)
+                .map(system -> new RecoveryReader(system, damagedRecords.apply(system.system())));
+        try {
+            return new Outlook(
+                    production,
+                    systems,
+                    reader.map(RecoveryReader::window).orElse(null),
+                    reader.map(RecoveryReader::inUse).orElse(TimelinesInUse.NO_CHOICE),
+                    null,
+                    rehearsals);
+        } catch (IntegrityFailed | RefusedForSafety noWay) {
+            return new Outlook(production, systems, null, TimelinesInUse.NO_CHOICE, noWay, rehearsals);
+        }
+    }
+
+    public Outlook with(RecoveryWindow other) {
+        return new Outlook(production, systems, other, timelines, unreachable, rehearsals);
+    }
+
+    public List<WalSegmentName> missing() {
+        return window == null ? List.of() : window.missing();
+    }
+
+    /** Whether all WAL of the window was asked for damaged records. */
+    public boolean isExamined() {
+        return window == null || window.unexamined() == 0;
+    }
+
+    /** Returns why a restore of the latest state would ask a person to choose; null if it would not. */
+    public @Nullable String doubt() {
+        return production.isInDoubt()
+                ? production.warning().orElse(null)
+                : timelines.isUndecided()
+                        ? ParallelTimelines.summary(timelines.newest().orElseThrow(), timelines.parallel())
+                                + "; run `tidemark check`"
+                        : null;
+    }
+}
