@@ -76,6 +76,8 @@ final class NotificationsTest {
 
                 // This schedule's last date was missed, so the new service tries a backup during the outage.
                 options.add("--set=cluster.prod.backup.schedule=0 0 1 1 *");
+                // On a busy machine, the backup's own WAL may wait for some seconds, which is no second outage.
+                options.replaceAll(option -> option.replace("patience=4s", "patience=1m"));
                 service = cluster.start("daemon", options.toArray(String[]::new));
                 Cluster.await(server, () -> status(cluster).contains("\"lastFailure\":\""), "the backup has failed");
                 assertThat(messages).containsExactly("problem prod/archiving");

@@ -70,7 +70,7 @@ final class ManualHost implements AutoCloseable {
                 "PGHOST", place("/var/run/postgresql"),
                 "PG_CLUSTER_CONF_ROOT", place("/etc/postgresql"),
                 "TIDEMARK_CONFIG", place("/etc/tidemark/tidemark.yaml"));
-        this.programs = environment.programs().with(environment.warmJava()).with(variables);
+        this.programs = environment.programs().with(variables);
         this.asCaller = new Programs(
                 new Account(0, List.of()), root.resolve("outputs"), Map.of("PATH", "/usr/bin:/bin"), Clock.systemUTC());
         this.user = run("id -un").output().strip();

@@ -190,7 +190,9 @@ final class AgedRepositoryTest implements Stores {
         LogSpan day = passDay();
         System.out.println("aged repository, with a day that is not indexed:");
         all.check(() -> assertThat(cheap("info", "--json")).doesNotContain("Problem"));
-        all.check(() -> assertThat(cheap("check", "--dry-run", "--verbose")).contains("can restore any moment"));
+        all.check(() -> assertThat(cheap("check", "--dry-run", "--verbose"))
+                .contains("has WAL from", "it is not known yet whether a damaged record")
+                .doesNotContain("can restore any moment"));
         all.check(() -> asking(AgedRepository.SEGMENTS_A_DAY, plan));
 
         ArchiverIndex index = new ArchiverIndex(production, AgedRepository.SIZE);

@@ -78,7 +78,10 @@ public final class InfoCommand implements Verb {
             InfoStatus status = new InfoStatus(operation.cluster().name(), answers, findings, now);
             status.lines().forEach(out::println);
             PrintStream verbatim = context.console().verbatim().text();
-            for (String line : verbose || status.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
+            boolean anyLags =
+                    answers.stream().anyMatch(answer -> !text.lags(answer).isEmpty());
+            for (String line :
+                    verbose || anyLags || status.needsDetails() ? text.lines() : InfoOverview.lines(answers)) {
                 (InfoText.hasUsersText(line) ? verbatim : out).println(line);
             }
         }

@@ -39,7 +39,6 @@ import io.tidemark.pipeline.event.Event;
 import io.tidemark.pipeline.event.Progress;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.failure.UsageError;
-import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.ExpiryReport;
 import io.tidemark.pipeline.maintenance.repair.LockExtension;
@@ -276,18 +275,14 @@ public final class BackupOperation {
         markPublished(result);
         List<Bookkeeping> books = opened.stream().map(Bookkeeping::new).toList();
         Optional.ofNullable(cluster.dataDirectory()).ifPresent(directory -> endGap(directory, result));
-        // The expiry asks each segment that the index does not know, so the index comes first.
-        books.stream()
-                .filter(one -> result.repositories().contains(one.repository().name()))
-                .forEach(one -> one.updateIndex(context));
+
         List<Expired> expiry = expire(result, books);
         List<LockReport> locks = books.stream()
                 .map(one -> LockExtension.run(one.repository(), one::current, context.clock()))
                 .toList();
-        opened.stream()
-                .filter(one -> result.repositories().contains(one.name()))
-                .forEach(one ->
-                        new Reserve(one).fill(context.random(), context.clock().instant()));
+        books.stream()
+                .filter(one -> result.repositories().contains(one.repository().name()))
+                .forEach(one -> one.finish(context));
         return new Finished(result, expiry, locks);
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.pipeline.catalog.holdings.RootInfo;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.failure.TidemarkException;
 import io.tidemark.pipeline.inspect.keys.KeyAudit;
+import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
 import io.tidemark.sinks.StoreException;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class Bookkeeping {
     private static final int MOST_INDEXED = 64;
 
     private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE_OF_EXPIRY = Duration.ofMinutes(10);
 
     private final Repository repository;
     private @Nullable RootInfo info;
@@ -60,12 +62,25 @@ final class Bookkeeping {
         return isChanged ? RootInfo.withPacks(repository) : info();
     }
 
+    /** An expiry asks each segment that the index does not know, so it loses no time by waiting for the index. */
+    void prepareExpiry(CommandContext context) {
+        updateIndex(context, PATIENCE_OF_EXPIRY);
+    }
+
+    /** Updates the index unless an expiry has done that, and fills the reserve. */
+    void finish(CommandContext context) {
+        if (!isChanged) {
+            updateIndex(context, INDEX_PATIENCE);
+        }
+        new Reserve(repository).fill(context.random(), context.clock().instant());
+    }
+
     /** Adds new backups, WAL and captures to the index. If that fails or takes too long, the next run does it. */
-    void updateIndex(CommandContext context) {
+    private void updateIndex(CommandContext context, Duration patience) {
         awaitDone(sequential(this::info)
                 .flatMap(
                         listed -> sequential(() -> index(listed, context.clock().instant()))
-                                .timeout(INDEX_PATIENCE, context.cpu()))
+                                .timeout(patience, context.cpu()))
                 .onErrorComplete());
     }
 

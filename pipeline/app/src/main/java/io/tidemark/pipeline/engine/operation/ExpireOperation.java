@@ -14,7 +14,6 @@ import io.tidemark.pipeline.config.RepositorySettings;
 import io.tidemark.pipeline.engine.CommandContext;
 import io.tidemark.pipeline.engine.DataDirectorySystem;
 import io.tidemark.pipeline.maintenance.change.MarkWriter;
-import io.tidemark.pipeline.maintenance.change.Reserve;
 import io.tidemark.pipeline.maintenance.change.RunMode;
 import io.tidemark.pipeline.maintenance.expire.Abandonment;
 import io.tidemark.pipeline.maintenance.expire.Expiry;
@@ -69,19 +68,19 @@ public record ExpireOperation(CommandContext context, ClusterSettings cluster) {
     }
 
     private ExpiryReport withUpkeep(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
-        if (mode.isDryRun()) {
-            return run(books, named, mode);
-        }
-        // The identity that takes backups may not be allowed to write the index.
-        books.updateIndex(context);
         ExpiryReport report = run(books, named, mode);
-        new Reserve(books.repository()).fill(context.random(), context.clock().instant());
+        if (!mode.isDryRun()) {
+            books.finish(context);
+        }
         return report;
     }
 
     /** Does the same in a repository that is open. */
     ExpiryReport run(Bookkeeping books, @Nullable BackupLabel named, RunMode mode) {
         Repository repository = books.repository();
+        if (!mode.isDryRun()) {
+            books.prepareExpiry(context);
+        }
         ExpiryReport report = new Expiry(
                         repository,
                         DataDirectorySystem.inUse(context, cluster),

@@ -112,7 +112,7 @@ final class InfoOfEncryptedWalTest {
     }
 
     private JsonObject system() {
-        return only(JsonParser.parseString(Json.of(InfoReport.of(look(), List.of())))
+        return only(JsonParser.parseString(Json.of(InfoReport.of(look(), List.of(), List.of())))
                 .getAsJsonObject()
                 .get("systems"));
     }
@@ -134,7 +134,8 @@ final class InfoOfEncryptedWalTest {
                         Map.of(),
                         planted.brief(),
                         Rehearsals.NONE,
-                        Production.NONE),
+                        Production.NONE,
+                        -1),
                 null);
     }
 

@@ -251,7 +251,7 @@ final class ConfigurationReaderTest {
         assertThat(faults("cluster: { prod: { a-very-different-thing: 1 } }", NO_ENVIRONMENT))
                 .containsExactly("tidemark.yaml:1: no setting cluster.prod.a-very-different-thing;"
                         + " known below cluster.prod: data-directory, root, node, connection, tde,"
-                        + " time-zone, backup, check, receive, rehearse, verify, retention");
+                        + " time-zone, backup, check, objectives, receive, rehearse, verify, retention");
     }
 
     @Test

@@ -103,15 +103,25 @@ final class CachesTest {
         assertThat(after.apply(0)).isEqualTo(fresh.get());
         assertThat(store.taken()).contains("LIST ");
 
+        // This WAL reaches into the next directory.
         estate.hours(18);
-        assertThat(after.apply(5)).as("WAL in the next directory").isEqualTo(fresh.get());
+        requireSame(after.apply(5), fresh.get());
         assertThat(store.taken()).doesNotContain("LIST ");
         estate.backup(null);
-        assertThat(after.apply(10)).isEqualTo(fresh.get());
+        requireSame(after.apply(10), fresh.get());
         estate.promote(estate.next().start(Estate.SIZE).plus(-100).toString());
         estate.hours(1);
-        assertThat(after.apply(15)).isEqualTo(fresh.get());
+        requireSame(after.apply(15), fresh.get());
         estate.store.uproot(ObjectNames.segment(Estate.SYSTEM, Estate.name(500)).value());
-        assertThat(after.apply(15 + 360)).isEqualTo(fresh.get());
+        requireSame(after.apply(15 + 360), fresh.get());
+    }
+
+    /** Each look examines more segments than the one before. The size of the WAL is only an estimate. */
+    private static void requireSame(RecoveryWindow repeated, RecoveryWindow fresh) {
+        assertThat(repeated)
+                .usingRecursiveComparison()
+                .ignoringFields("unexamined", "replay.storedBytes")
+                .isEqualTo(fresh);
+        assertThat(repeated.unexamined()).isLessThan(fresh.unexamined());
     }
 }
