@@ -41,7 +41,8 @@ final class SecondClusterTest {
     void reports_nameTheCluster() {
         addTheDefault();
 
-        assertThat(said("info")).contains("`tidemark backup --cluster prod`", "`tidemark rehearse --cluster prod`");
+        assertThat(said("info"))
+                .contains("HINT: tidemark backup --cluster prod\n", "`tidemark rehearse --cluster prod`");
         assertThat(said("timeline")).contains("run 'tidemark backup --cluster prod'");
         assertThat(said("timeline --html -")).contains("Run tidemark backup --cluster prod.");
         assertThat(said("check --dry-run")).contains("HINT: tidemark backup --cluster prod\n");
@@ -84,7 +85,7 @@ final class SecondClusterTest {
     @Test
     void withOneCluster_hintsStayShort() {
         assertThat(said("info") + said("info x --config /dev/null") + said("timeline --undo"))
-                .contains("`tidemark backup`", "`tidemark info`")
+                .contains("HINT: tidemark backup\n", "`tidemark info`")
                 .doesNotContain("--cluster");
     }
 }

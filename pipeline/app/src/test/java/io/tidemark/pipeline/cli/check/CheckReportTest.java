@@ -47,7 +47,7 @@ final class CheckReportTest {
         assertThat(report.nagiosLine()).isEqualTo(report(OK).nagiosLine());
         assertThat(report.json(/* dryRun= */ false))
                 .contains(
-                        "{\"status\":\"ok\",\"probe\":\"pg_tde\",\"found\":\"plain\",\"hint\":\"encrypt it\",\"advice\":\"plain-wal\"}");
+                        "{\"status\":\"ok\",\"probe\":\"pg_tde\",\"found\":\"plain\",\"hint\":\"encrypt it\",\"advice\":\"plain-wal\",\"name\":\"plain-wal\"}");
         assertThat(CheckReport.lines(advice, /* coloured= */ false))
                 .containsExactly("ADVICE   pg_tde           plain [plain-wal]", "         HINT: encrypt it");
     }
@@ -98,9 +98,9 @@ final class CheckReportTest {
         assertThat(json.toString())
                 .isEqualTo("{\"cluster\":\"prod\",\"status\":\"fail\",\"exitCode\":5,\"dryRun\":true,\"seconds\":3.2,"
                         + "\"counts\":{\"ok\":1,\"skipped\":0,\"warn\":1,\"fail\":1},\"findings\":["
-                        + "{\"status\":\"ok\",\"probe\":\"fsync\",\"found\":\"on\"},"
-                        + "{\"status\":\"warn\",\"probe\":\"archive_timeout\",\"found\":\"0: days\",\"hint\":\"set it\"},"
-                        + "{\"status\":\"fail\",\"probe\":\"p\",\"found\":\"what | where\",\"hint\":\"do it\",\"exitCode\":5}"
+                        + "{\"status\":\"ok\",\"probe\":\"fsync\",\"found\":\"on\",\"name\":\"fsync\"},"
+                        + "{\"status\":\"warn\",\"probe\":\"archive_timeout\",\"found\":\"0: days\",\"hint\":\"set it\",\"name\":\"archive_timeout\"},"
+                        + "{\"status\":\"fail\",\"probe\":\"p\",\"found\":\"what | where\",\"hint\":\"do it\",\"exitCode\":5,\"name\":\"p\"}"
                         + "]}");
     }
 

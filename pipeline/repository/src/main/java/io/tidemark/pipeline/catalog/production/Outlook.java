@@ -45,7 +45,12 @@ public record Outlook(
             system.damage();
             system.rivalWal();
         }
-        Production production = new SystemLives(objects, systems).production(local);
+        SystemLives lives = new SystemLives(objects, systems);
+        // Without a backup, only the WAL has the dates by which people know a system.
+        Production production =
+                systems.stream().allMatch(system -> system.backups().isEmpty())
+                        ? Production.of(lives.read(), local)
+                        : lives.production(local);
         Rehearsals rehearsals = Rehearsals.ifAllowed(objects, now, production::isSubjectOf);
         Optional<RecoveryReader> reader = production
                 .among(systems)
